@@ -1,41 +1,56 @@
 package io.lynse.bench;
 
 import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** The {@code lynse bench} command, for benchmarks that run a node's code in-process. */
-@Command(name = "lynse bench", description = "Runs benchmarks on this machine.", subcommands = {EngineBench.class, HelpCommand.class})
+@Command(
+        name = "lynse bench",
+        description = "Runs benchmarks on this machine.",
+        subcommands = {EngineBench.class, HelpCommand.class})
 public final class BenchMain implements Runnable {
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    @Spec private @Nullable CommandSpec spec;
 
     public static void main(String[] arguments) {
         System.exit(run(arguments));
     }
 
-    /** Runs the command and returns the exit code: 0 on success, 1 on failure, 2 on a usage error. */
+    /**
+     * Runs the command and returns the exit code: 0 on success, 1 on failure, 2 on a usage error.
+     */
     public static int run(String... arguments) {
         // Keep log output away from standard output, which is for the results.
         if (System.getProperty("logback.configurationFile") == null) {
             // A URL, because in the Docker image Logback's class loader does not see this jar.
-            System.setProperty("logback.configurationFile", String.valueOf(BenchMain.class.getResource("/logback-bench.xml")));
+            System.setProperty(
+                    "logback.configurationFile",
+                    String.valueOf(BenchMain.class.getResource("/logback-bench.xml")));
         }
-        return new CommandLine(new BenchMain()).setExecutionExceptionHandler(BenchMain::reportFailure).setUsageHelpWidth(110).execute(arguments);
+        return new CommandLine(new BenchMain())
+                .setExecutionExceptionHandler(BenchMain::reportFailure)
+                .setUsageHelpWidth(110)
+                .execute(arguments);
     }
 
     @Override
     public void run() {
-        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
-        throw new ParameterException(spec.commandLine(), "missing subcommand: name the benchmark to run");
+        if (spec == null) {
+            throw new IllegalStateException("picocli did not inject the command spec");
+        }
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand: name the benchmark to run");
     }
 
-    private static int reportFailure(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    private static int reportFailure(
+            Exception failure, CommandLine command, CommandLine.ParseResult parsed)
+            throws Exception {
         if (!(failure instanceof BenchFailedException)) throw failure;
         command.getErr().println("lynse bench: " + failure.getMessage());
         return CommandLine.ExitCode.SOFTWARE;

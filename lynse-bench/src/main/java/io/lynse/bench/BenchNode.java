@@ -1,6 +1,7 @@
 package io.lynse.bench;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.model.CollectionId;
@@ -12,6 +13,7 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,10 +25,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** An engine with one collection in a scratch directory. Writes are sent as by a single client with a few requests in flight. */
+/**
+ * An engine with one collection in a scratch directory. Writes are sent as by a single client with
+ * a few requests in flight.
+ */
 final class BenchNode implements AutoCloseable {
 
-    /** The id of the first collection of an empty engine. It is fixed, so that entries can be encoded in advance. */
+    /**
+     * The id of the first collection of an empty engine. It is fixed, so that entries can be
+     * encoded in advance.
+     */
     static final CollectionId COLLECTION = new CollectionId(1);
 
     static final String EXACT = "FLAT-IP";
@@ -58,21 +66,35 @@ final class BenchNode implements AutoCloseable {
 
     /** Creates the collection in an empty engine. */
     private void create(int dimension, ElementType elements) {
-        apply(EncodedEntry.of(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(DATABASE).build()));
-        apply(EncodedEntry.of(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder()
-                .setDatabase(DATABASE).setCollection("rows").setDimension(dimension).setElementType(Wire.elementType(elements))
-                .setIndexMode(EXACT).build()));
+        apply(
+                EncodedEntry.of(
+                        EntryType.CREATE_DATABASE,
+                        CreateDatabase.newBuilder().setDatabase(DATABASE).build()));
+        apply(
+                EncodedEntry.of(
+                        EntryType.CREATE_COLLECTION,
+                        CreateCollection.newBuilder()
+                                .setDatabase(DATABASE)
+                                .setCollection("rows")
+                                .setDimension(dimension)
+                                .setElementType(Wire.elementType(elements))
+                                .setIndexMode(EXACT)
+                                .build()));
     }
 
     /**
-     * Opens an engine with the startup warm-up enabled, and closes it when the warm-up ends. Waits at most two minutes, because the warm-up may wait for an idle CPU.
+     * Opens an engine with the startup warm-up enabled, and closes it when the warm-up ends. Waits
+     * at most two minutes, because the warm-up may wait for an idle CPU.
      *
      * @return the elapsed seconds
      */
     static double warmUp(Path directory) throws InterruptedException {
         long startNanos = System.nanoTime();
         try (Engine engine = Engine.open(EngineSettings.of(directory).withWarmUp(true))) {
-            while (engine.health().isWarmingUp() && System.nanoTime() - startNanos < WARM_UP_MAX.toNanos()) Thread.sleep(5);
+            while (engine.health().isWarmingUp()
+                    && System.nanoTime() - startNanos < WARM_UP_MAX.toNanos()) {
+                Thread.sleep(5);
+            }
         }
         delete(directory);
         return (System.nanoTime() - startNanos) / 1e9;
@@ -129,25 +151,33 @@ final class BenchNode implements AutoCloseable {
     static void delete(Path directory) {
         if (!Files.exists(directory)) return;
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    /** Copies the state that a kill before the first checkpoint would leave. It omits the collection directories, where nothing is committed yet and a flush may be running. */
+    /**
+     * Copies the state that a kill before the first checkpoint would leave. It omits the collection
+     * directories, where nothing is committed yet and a flush may be running.
+     */
     void copyUncommitted(Path target) {
         delete(target);
         Path collections = directory.resolve("collections");
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> !path.startsWith(collections)).toList()) Files.copy(file, target.resolve(directory.relativize(file)));
+            for (Path file : files.filter(path -> !path.startsWith(collections)).toList()) {
+                Files.copy(file, target.resolve(directory.relativize(file)));
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)); // checkpoints run only when they are measured
+        // Checkpoints run only when they are measured.
+        return EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1));
     }
 
     private CompletableFuture<ApplyResult> send(EncodedEntry entry) {
@@ -155,6 +185,8 @@ final class BenchNode implements AutoCloseable {
     }
 
     private static void check(ApplyResult applied) {
-        if (applied.result() instanceof ApplyResult.Rejected(var error)) throw new BenchFailedException("the engine rejected an entry: " + error);
+        if (applied.result() instanceof ApplyResult.Rejected(var error)) {
+            throw new BenchFailedException("the engine rejected an entry: " + error);
+        }
     }
 }

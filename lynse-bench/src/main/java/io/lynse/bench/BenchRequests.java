@@ -11,11 +11,13 @@ import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MarkRows;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes the benchmark's write requests as log entries, before timing starts. */
 final class BenchRequests {
@@ -49,7 +51,12 @@ final class BenchRequests {
         var entries = new ArrayList<EncodedEntry>();
         for (int i = 0; i < count; i++) {
             int row = i % data.rows().count();
-            entries.add(write(WriteKind.ADD, Ids.range(data.rows().count() + (long) i, 1), new int[] {row}, new int[] {row}));
+            entries.add(
+                    write(
+                            WriteKind.ADD,
+                            Ids.range(data.rows().count() + (long) i, 1),
+                            new int[] {row},
+                            new int[] {row}));
         }
         return entries;
     }
@@ -58,7 +65,11 @@ final class BenchRequests {
     List<EncodedEntry> deleteAll() {
         var entries = new ArrayList<EncodedEntry>();
         for (int from = 0; from < data.rows().count(); from += BATCH) {
-            var rows = MarkRows.newBuilder().setCollectionId(BenchNode.COLLECTION.value()).setIds(Wire.ids(Ids.range(from, count(from)))).setDeleted(true);
+            var rows =
+                    MarkRows.newBuilder()
+                            .setCollectionId(BenchNode.COLLECTION.value())
+                            .setIds(Wire.ids(Ids.range(from, count(from))))
+                            .setDeleted(true);
             entries.add(EncodedEntry.of(EntryType.MARK_ROWS, rows.build()));
         }
         return entries;
@@ -86,7 +97,9 @@ final class BenchRequests {
             fields.add(data.fields(fieldRows[i]));
         }
         var batch = new RowBatch(kind, Vectors.of(vectors), ids, FieldBlock.of(fields));
-        return EncodedEntry.of(EntryType.WRITE_ROWS, Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), writeId()));
+        return EncodedEntry.of(
+                EntryType.WRITE_ROWS,
+                Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), writeId()));
     }
 
     private int count(int from) {
@@ -95,6 +108,9 @@ final class BenchRequests {
 
     private static byte[] writeId() {
         UUID id = UUID.randomUUID();
-        return ByteBuffer.allocate(2 * Long.BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .array();
     }
 }

@@ -1,5 +1,9 @@
 package io.lynse.bench;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -7,10 +11,11 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
-/** The values measured so far. A metric that was not measured is omitted from the table and is null in the JSON object, which always has every key. */
+/**
+ * The values measured so far. A metric that was not measured is omitted from the table and is null
+ * in the JSON object, which always has every key.
+ */
 final class BenchResults {
 
     private final Map<BenchFigure, Double> values = new EnumMap<>(BenchFigure.class);
@@ -43,7 +48,11 @@ final class BenchResults {
             for (BenchFigure metric : BenchFigure.values()) {
                 Double value = values.get(metric);
                 if (metric.section() != section || value == null) continue;
-                out.printf(Locale.ROOT, "%,14." + metric.decimals() + "f  %s%n", value, metric.description());
+                out.printf(
+                        Locale.ROOT,
+                        "%,14." + metric.decimals() + "f  %s%n",
+                        value,
+                        metric.description());
                 any = true;
             }
             if (!any) out.println("               not measured");
@@ -54,7 +63,8 @@ final class BenchResults {
     private @Nullable Number rounded(BenchFigure metric) {
         Double value = values.get(metric);
         if (value == null) return null;
-        BigDecimal rounded = BigDecimal.valueOf(value).setScale(metric.decimals(), RoundingMode.HALF_UP);
+        BigDecimal rounded =
+                BigDecimal.valueOf(value).setScale(metric.decimals(), RoundingMode.HALF_UP);
         return metric.decimals() == 0 ? (Number) rounded.longValueExact() : rounded;
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.bench;
 
 import io.lynse.shard.entry.EncodedEntry;
+
 import java.util.List;
 
 /** Measures single writes, upserts of stored rows and deletes on a fully loaded engine. */
@@ -8,7 +9,8 @@ final class ChangeTrial {
 
     private static final int WARM_UP = 200;
     private static final int SINGLE_WRITES = 500;
-    private static final int UPSERT_WARM_UPS = 3; // Lucene deletes and the merges that follow them are not compiled yet
+    // Lucene deletes and the merges that follow them are not compiled yet.
+    private static final int UPSERT_WARM_UPS = 3;
 
     private final BenchNode node;
     private final BenchRequests requests;
@@ -44,7 +46,10 @@ final class ChangeTrial {
 
     private record Rates(double perSecond, double perCpuSecond) {}
 
-    /** Measures the wall time until the last acknowledgement, and the CPU time until all flushes, fsyncs and merges are complete. */
+    /**
+     * Measures the wall time until the last acknowledgement, and the CPU time until all flushes,
+     * fsyncs and merges are complete.
+     */
     private Rates apply(List<EncodedEntry> entries) {
         StageCpu before = cpu.read();
         long startNanos = System.nanoTime();

@@ -3,6 +3,13 @@ package io.lynse.bench;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,10 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A data set of embeddings, loaded into memory from a directory. Row i has id i.
@@ -36,7 +39,8 @@ final class Embeddings {
 
     private static final int GROUND_TRUTH_K = 100;
     private static final JsonMapper JSON = new JsonMapper();
-    private static final TypeReference<Map<String, @Nullable Object>> OBJECT = new TypeReference<>() {};
+    private static final TypeReference<Map<String, @Nullable Object>> OBJECT =
+            new TypeReference<>() {};
 
     private final Vectors rows;
     private final Vectors queries;
@@ -62,14 +66,26 @@ final class Embeddings {
             int dimension = queryCount == 0 ? 0 : queries.remaining() / Short.BYTES / queryCount;
             if (dimension == 0) throw new BenchFailedException(directory + " has no queries");
             ByteBuffer base = bytes(directory.resolve("base.f16"));
-            List<Fields> fields = lines(directory.resolve("base.meta.jsonl.gz")).stream().map(line -> Fields.of(JSON.readValue(line, OBJECT))).toList();
+            List<Fields> fields =
+                    lines(directory.resolve("base.meta.jsonl.gz")).stream()
+                            .map(line -> Fields.of(JSON.readValue(line, OBJECT)))
+                            .toList();
             IntBuffer groundTruth = bytes(directory.resolve("queries.gt100.i32")).asIntBuffer();
-            if (groundTruth.remaining() != queryCount * GROUND_TRUTH_K) throw new BenchFailedException(directory + ": the size of queries.gt100.i32 does not match " + queryCount + " queries");
+            if (groundTruth.remaining() != queryCount * GROUND_TRUTH_K) {
+                throw new BenchFailedException(
+                        directory
+                                + ": the size of queries.gt100.i32 does not match "
+                                + queryCount
+                                + " queries");
+            }
             return new Embeddings(
                     new Vectors(fields.size(), dimension, ElementType.FLOAT16, base),
-                    new Vectors(queryCount, dimension, ElementType.FLOAT16, queries), fields, groundTruth);
+                    new Vectors(queryCount, dimension, ElementType.FLOAT16, queries),
+                    fields,
+                    groundTruth);
         } catch (IOException | IllegalArgumentException | JacksonException unusable) {
-            throw new BenchFailedException("cannot use the data in " + directory + ": " + unusable.getMessage(), unusable);
+            throw new BenchFailedException(
+                    "cannot use the data in " + directory + ": " + unusable.getMessage(), unusable);
         }
     }
 
@@ -89,7 +105,10 @@ final class Embeddings {
         return fields.get(row);
     }
 
-    /** Returns the fraction of a query's exact {@code found.length} nearest rows that are in {@code found}. */
+    /**
+     * Returns the fraction of a query's exact {@code found.length} nearest rows that are in {@code
+     * found}.
+     */
     double recall(int query, long[] found) {
         int hits = 0;
         for (int i = 0; i < found.length; i++) {
@@ -112,7 +131,11 @@ final class Embeddings {
 
     private static List<String> lines(Path file) throws IOException {
         requireFile(file);
-        try (var in = new BufferedReader(new InputStreamReader(new GZIPInputStream(Files.newInputStream(file)), StandardCharsets.UTF_8))) {
+        try (var in =
+                new BufferedReader(
+                        new InputStreamReader(
+                                new GZIPInputStream(Files.newInputStream(file)),
+                                StandardCharsets.UTF_8))) {
             return new ArrayList<>(in.lines().toList());
         }
     }

@@ -5,14 +5,21 @@ import io.lynse.model.Condition;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
+
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
-/** Measures searches with filters that select a half, a tenth and a hundredth of the rows. The filters select the smallest values of the last integer field. In the package data set that field is the size, so the selected rows are scattered. Nothing is measured if there is no integer field. */
+/**
+ * Measures searches with filters that select a half, a tenth and a hundredth of the rows. The
+ * filters select the smallest values of the last integer field. In the package data set that field
+ * is the size, so the selected rows are scattered. Nothing is measured if there is no integer
+ * field.
+ */
 final class FilterTrial {
 
-    private static final double ACCEPT_ALL_THRESHOLD = -1e30; // below every inner product; a search with a threshold is exact
+    // Below every inner product; a search with a threshold is exact.
+    private static final double ACCEPT_ALL_THRESHOLD = -1e30;
 
     private final Engine engine;
     private final QueryLoad load;
@@ -22,8 +29,18 @@ final class FilterTrial {
     FilterTrial(Engine engine, Embeddings data, QueryLoad load) {
         this.engine = engine;
         this.load = load;
-        field = data.fields(0).toMap().entrySet().stream().filter(value -> value.getValue() instanceof Long).map(Map.Entry::getKey).reduce("", (_, last) -> last);
-        sorted = IntStream.range(0, data.rows().count()).mapToObj(row -> data.fields(row).toMap().get(field)).filter(Long.class::isInstance).mapToLong(Long.class::cast).sorted().toArray();
+        field =
+                data.fields(0).toMap().entrySet().stream()
+                        .filter(value -> value.getValue() instanceof Long)
+                        .map(Map.Entry::getKey)
+                        .reduce("", (_, last) -> last);
+        sorted =
+                IntStream.range(0, data.rows().count())
+                        .mapToObj(row -> data.fields(row).toMap().get(field))
+                        .filter(Long.class::isInstance)
+                        .mapToLong(Long.class::cast)
+                        .sorted()
+                        .toArray();
     }
 
     void measureExact(int rounds, BenchResults results) {
@@ -31,7 +48,14 @@ final class FilterTrial {
         var rowsPerSecond = new Samples();
         for (int round = 0; round <= rounds; round++) {
             int other = round; // a new filter in each round, so that it is not cached
-            double seconds = QueryLoad.seconds(() -> engine.read(BenchNode.COLLECTION, new RowSelection.Where(condition(-1L - other)), false, false));
+            double seconds =
+                    QueryLoad.seconds(
+                            () ->
+                                    engine.read(
+                                            BenchNode.COLLECTION,
+                                            new RowSelection.Where(condition(-1L - other)),
+                                            false,
+                                            false));
             if (round > 0) rowsPerSecond.add(sorted.length / seconds);
         }
         results.put(BenchFigure.FILTER_ROWS_PER_S, rowsPerSecond.median());
@@ -67,12 +91,20 @@ final class FilterTrial {
     }
 
     private double recall(Condition where) {
-        Query.Options exact = new Query.Options(QueryLoad.K, false, 0, OptionalDouble.of(ACCEPT_ALL_THRESHOLD)).where(where);
+        Query.Options exact =
+                new Query.Options(QueryLoad.K, false, 0, OptionalDouble.of(ACCEPT_ALL_THRESHOLD))
+                        .where(where);
         long found = 0;
         for (int q = 0; q < QueryLoad.QUERIES; q++) {
             Hits expected = engine.search(BenchNode.COLLECTION, new Query(load.query(q), exact));
-            Hits approximate = engine.search(BenchNode.COLLECTION, new Query(load.query(q), QueryLoad.OPTIONS.where(where)));
-            found += approximate.ids().toList().stream().filter(expected.ids().toList()::contains).count();
+            Hits approximate =
+                    engine.search(
+                            BenchNode.COLLECTION,
+                            new Query(load.query(q), QueryLoad.OPTIONS.where(where)));
+            found +=
+                    approximate.ids().toList().stream()
+                            .filter(expected.ids().toList()::contains)
+                            .count();
         }
         return (double) found / QueryLoad.QUERIES / QueryLoad.K;
     }

@@ -3,9 +3,14 @@ package io.lynse.bench;
 import io.lynse.bench.baseline.MemoryRead;
 import io.lynse.bench.baseline.StockFlat;
 import io.lynse.engine.Engine;
+
 import java.io.IOException;
 
-/** Measures exact search against its baselines. Every round runs all measurements, so that other load on the machine affects them equally. Ratios are computed within a round, and the reported values are medians over the rounds. */
+/**
+ * Measures exact search against its baselines. Every round runs all measurements, so that other
+ * load on the machine affects them equally. Ratios are computed within a round, and the reported
+ * values are medians over the rounds.
+ */
 final class FlatTrial {
 
     private static final int STOCK_QUERIES = 60;
@@ -41,8 +46,12 @@ final class FlatTrial {
     void run(int rounds, BenchResults results) throws InterruptedException {
         results.put(BenchFigure.FLAT_COPY_READY_S, awaitQuantization());
         long bytes = engine.scanCost(BenchNode.COLLECTION).bytes();
-        try (var large = new MemoryRead(LARGE_BYTES); var scanSized = new MemoryRead(bytes)) {
-            for (int round = -1; round < rounds; round++) round(large, scanSized, bytes, round >= 0); // the first round is a warm-up
+        try (var large = new MemoryRead(LARGE_BYTES);
+                var scanSized = new MemoryRead(bytes)) {
+            // The first round is a warm-up.
+            for (int round = -1; round < rounds; round++) {
+                round(large, scanSized, bytes, round >= 0);
+            }
         }
         results.put(BenchFigure.MEMORY_READ_GB_S, memory.median());
         results.put(BenchFigure.MEMORY_READ_ALL_GB_S, memoryAll.median());
@@ -63,7 +72,10 @@ final class FlatTrial {
         results.put(BenchFigure.FLAT_SPEEDUP, speedup.median());
     }
 
-    /** Returns the seconds until the quantized vectors are ready. The first search triggers their creation. */
+    /**
+     * Returns the seconds until the quantized vectors are ready. The first search triggers their
+     * creation.
+     */
     private double awaitQuantization() throws InterruptedException {
         long startNanos = System.nanoTime();
         while (engine.scanCost(BenchNode.COLLECTION).waiting() > 0) Thread.sleep(5);
@@ -75,19 +87,32 @@ final class FlatTrial {
         var scan = new Samples();
         for (int i = 0; i < COLD_SAMPLES; i++) {
             int number = i;
-            // The large plain read evicts everything that the following search reads from the CPU caches.
+            // The large plain read evicts everything that the following search reads from the CPU
+            // caches.
             plain.add(large.bytes() / 1e9 / QueryLoad.seconds(large::pass));
             scan.add(bytes / 1e9 / QueryLoad.seconds(() -> load.search(number)));
         }
-        double all = COLD_SAMPLES * large.bytes() / 1e9 / QueryLoad.seconds(() -> large.passes(COLD_SAMPLES, cores));
-        double cachedRate = PASSES * scanSized.bytes() / 1e9 / QueryLoad.seconds(() -> scanSized.passes(PASSES, 1));
+        double all =
+                COLD_SAMPLES
+                        * large.bytes()
+                        / 1e9
+                        / QueryLoad.seconds(() -> large.passes(COLD_SAMPLES, cores));
+        double cachedRate =
+                PASSES
+                        * scanSized.bytes()
+                        / 1e9
+                        / QueryLoad.seconds(() -> scanSized.passes(PASSES, 1));
         var stockTimes = new Samples();
-        double stockRate = STOCK_QUERIES / QueryLoad.seconds(() -> {
-            for (int i = 0; i < STOCK_QUERIES; i++) {
-                int number = i;
-                stockTimes.add(1e3 * QueryLoad.seconds(() -> stockSearch(number)));
-            }
-        });
+        double stockRate =
+                STOCK_QUERIES
+                        / QueryLoad.seconds(
+                                () -> {
+                                    for (int i = 0; i < STOCK_QUERIES; i++) {
+                                        int number = i;
+                                        stockTimes.add(
+                                                1e3 * QueryLoad.seconds(() -> stockSearch(number)));
+                                    }
+                                });
         var times = new Samples();
         double rate = load.runSequentially(times);
         double concurrentQps = load.runConcurrently();
@@ -110,9 +135,12 @@ final class FlatTrial {
 
     private void stockSearch(int i) {
         try {
-            if (stock.search(load.query(i), QueryLoad.K).length == 0) throw new BenchFailedException("a search returned no hits");
+            if (stock.search(load.query(i), QueryLoad.K).length == 0) {
+                throw new BenchFailedException("a search returned no hits");
+            }
         } catch (IOException failure) {
-            throw new BenchFailedException("Lucene's search failed: " + failure.getMessage(), failure);
+            throw new BenchFailedException(
+                    "Lucene's search failed: " + failure.getMessage(), failure);
         }
     }
 }

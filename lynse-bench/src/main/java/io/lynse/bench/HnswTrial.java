@@ -27,7 +27,9 @@ final class HnswTrial {
         long startNanos = System.nanoTime();
         setIndex(MODE);
         IndexState state = node.engine().indexBuilt(BenchNode.COLLECTION).join();
-        if (state.phase() != IndexState.Phase.READY) throw new BenchFailedException("the graph build failed: " + state.text());
+        if (state.phase() != IndexState.Phase.READY) {
+            throw new BenchFailedException("the graph build failed: " + state.text());
+        }
         results.put(BenchFigure.HNSW_BUILD_S, (System.nanoTime() - startNanos) / 1e9);
         cpu.awaitMerges();
         results.put(BenchFigure.HNSW_BUILD_CPU_S, cpu.read().since(before).productNanos() / 1e9);
@@ -53,7 +55,11 @@ final class HnswTrial {
     }
 
     private void setIndex(String mode) {
-        node.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder()
-                .setCollectionId(BenchNode.COLLECTION.value()).setIndex(IndexSetting.newBuilder().setMode(mode)).build());
+        node.apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(BenchNode.COLLECTION.value())
+                        .setIndex(IndexSetting.newBuilder().setMode(mode))
+                        .build());
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.bench;
 import io.lynse.bench.StageCpu.Stage;
 import io.lynse.model.ElementType;
 import io.lynse.shard.entry.EncodedEntry;
+
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,9 +13,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Loads all rows repeatedly under new ids, so that the collection grows and merges. CPU time covers the whole process until every row is flushed, fsynced and merged, excluding the benchmark's own sampling. Requests are encoded before timing starts.
+ * Loads all rows repeatedly under new ids, so that the collection grows and merges. CPU time covers
+ * the whole process until every row is flushed, fsynced and merged, excluding the benchmark's own
+ * sampling. Requests are encoded before timing starts.
  *
- * <p>The first round runs on a cold JVM. A few more rounds let the JIT compiler finish, and only the later rounds are reported as warm. Merges are sporadic, so CPU values are means over those rounds, not medians.
+ * <p>The first round runs on a cold JVM. A few more rounds let the JIT compiler finish, and only
+ * the later rounds are reported as warm. Merges are sporadic, so CPU values are means over those
+ * rounds, not medians.
  */
 final class IngestTrial {
 
@@ -38,12 +43,21 @@ final class IngestTrial {
      *
      * @param count the number of measured rounds
      */
-    void run(Path directory, int dimension, ElementType elements, int count, Consumer<String> progress) {
+    void run(
+            Path directory,
+            int dimension,
+            ElementType elements,
+            int count,
+            Consumer<String> progress) {
         for (int part = 0; part < 2; part++) {
             try (BenchNode node = BenchNode.empty(directory, dimension, elements)) {
                 int roundCount = part == 0 ? WARM_UPS : count;
                 for (int round = 0; round < roundCount; round++) {
-                    progress.accept((part == 0 ? "ingest, warm-up " : "ingest, round ") + (round + 1) + " of " + roundCount);
+                    progress.accept(
+                            (part == 0 ? "ingest, warm-up " : "ingest, round ")
+                                    + (round + 1)
+                                    + " of "
+                                    + roundCount);
                     round(node, (long) round * rows);
                 }
             }
@@ -69,17 +83,35 @@ final class IngestTrial {
     void report(BenchResults results) {
         Round cold = rounds.getFirst();
         results.put(BenchFigure.INGEST_COLD_ROWS_PER_S, rows / cold.wallSeconds);
-        results.put(BenchFigure.INGEST_COLD_ROWS_PER_CPU_S, perCpuSecond(cold.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)));
+        results.put(
+                BenchFigure.INGEST_COLD_ROWS_PER_CPU_S,
+                perCpuSecond(
+                        cold.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)));
         List<Round> warm = rounds.subList(WARM_UPS, rounds.size());
         var wall = new Samples();
         for (Round round : warm) wall.add(round.wallSeconds);
         results.put(BenchFigure.INGEST_ROWS_PER_S, rows / wall.median());
         for (BenchFigure metric : cold.microsPerRow.keySet()) {
-            results.put(metric, warm.stream().mapToDouble(round -> round.microsPerRow.getOrDefault(metric, 0.0)).average().orElseThrow());
+            results.put(
+                    metric,
+                    warm.stream()
+                            .mapToDouble(round -> round.microsPerRow.getOrDefault(metric, 0.0))
+                            .average()
+                            .orElseThrow());
         }
-        results.put(BenchFigure.INGEST_ROWS_PER_CPU_S, perCpuSecond(results.get(BenchFigure.CPU_US_PER_ROW_TOTAL)));
-        results.put(BenchFigure.INGEST_BEST_ROWS_PER_CPU_S, perCpuSecond(
-                warm.stream().mapToDouble(round -> round.microsPerRow.getOrDefault(BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0)).min().orElseThrow()));
+        results.put(
+                BenchFigure.INGEST_ROWS_PER_CPU_S,
+                perCpuSecond(results.get(BenchFigure.CPU_US_PER_ROW_TOTAL)));
+        results.put(
+                BenchFigure.INGEST_BEST_ROWS_PER_CPU_S,
+                perCpuSecond(
+                        warm.stream()
+                                .mapToDouble(
+                                        round ->
+                                                round.microsPerRow.getOrDefault(
+                                                        BenchFigure.CPU_US_PER_ROW_TOTAL, 0.0))
+                                .min()
+                                .orElseThrow()));
     }
 
     private Map<BenchFigure, Double> perRow(StageCpu spent, long submitting, long checkpoint) {
@@ -89,10 +121,14 @@ final class IngestTrial {
         nanos.put(BenchFigure.CPU_US_PER_ROW_APPLY, spent.of(Stage.APPLY));
         nanos.put(BenchFigure.CPU_US_PER_ROW_FOLD, spent.of(Stage.FLUSH));
         nanos.put(BenchFigure.CPU_US_PER_ROW_CHECKPOINT, checkpoint);
-        nanos.put(BenchFigure.CPU_US_PER_ROW_MERGE, spent.of(Stage.MERGE) + spent.of(Stage.MERGE_PUBLISH));
+        nanos.put(
+                BenchFigure.CPU_US_PER_ROW_MERGE,
+                spent.of(Stage.MERGE) + spent.of(Stage.MERGE_PUBLISH));
         nanos.put(BenchFigure.CPU_US_PER_ROW_COMPILER, spent.of(Stage.COMPILER));
         nanos.put(BenchFigure.CPU_US_PER_ROW_COLLECTOR, spent.of(Stage.COLLECTOR));
-        nanos.put(BenchFigure.CPU_US_PER_ROW_OTHER, Math.max(0, spent.otherNanos() - submitting - checkpoint));
+        nanos.put(
+                BenchFigure.CPU_US_PER_ROW_OTHER,
+                Math.max(0, spent.otherNanos() - submitting - checkpoint));
         nanos.put(BenchFigure.CPU_US_PER_ROW_TOTAL, spent.productNanos());
         var micros = new EnumMap<BenchFigure, Double>(BenchFigure.class);
         nanos.forEach((metric, value) -> micros.put(metric, value / 1e3 / rows));

@@ -5,6 +5,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,7 +20,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/** Benchmarks append and sync. Each writer waits until its entry is durable before it sends the next. Prints rows per second and the latency of one append and sync. Usage: {@code LogBench DIRECTORY [SECONDS]}. */
+/**
+ * Benchmarks append and sync. Each writer waits until its entry is durable before it sends the
+ * next. Prints rows per second and the latency of one append and sync. Usage: {@code LogBench
+ * DIRECTORY [SECONDS]}.
+ */
 final class LogBench {
 
     private static final int ROW_BYTES = 600;
@@ -29,28 +34,39 @@ final class LogBench {
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[0]);
         Duration time = Duration.ofSeconds(args.length > 1 ? Long.parseLong(args[1]) : 3);
-        for (int rows : new int[] {1, 100, 1, 100}) { // Each size runs twice, and the second run is warmed up.
+        // Each size runs twice, and the second run is warmed up.
+        for (int rows : new int[] {1, 100, 1, 100}) {
             for (int writers : new int[] {1, 8}) run(directory, rows, writers, time);
         }
     }
 
     private static void run(Path directory, int rows, int writers, Duration time) throws Exception {
         Path logDirectory = Files.createTempDirectory(directory, "log");
-        try (var log = WriteAheadLog.open(logDirectory, LogSettings.DEFAULT); var threads = Executors.newFixedThreadPool(writers)) {
+        try (var log = WriteAheadLog.open(logDirectory, LogSettings.DEFAULT);
+                var threads = Executors.newFixedThreadPool(writers)) {
             long cpu = processCpuNanos();
             long start = System.nanoTime();
             long end = start + time.toNanos();
             List<Future<long[]>> all = new ArrayList<>();
-            for (int writer = 0; writer < writers; writer++) all.add(threads.submit(() -> write(log, rows * ROW_BYTES, end)));
+            for (int writer = 0; writer < writers; writer++) {
+                all.add(threads.submit(() -> write(log, rows * ROW_BYTES, end)));
+            }
             var times = new ArrayList<long[]>();
             for (Future<long[]> one : all) times.add(one.get());
             double seconds = (System.nanoTime() - start) / 1e9;
             long[] sorted = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();
             double done = (double) sorted.length * rows;
             System.out.printf(
-                    "%3d rows x %d bytes, %d writers: %,9.0f rows/s %,7.0f entries/s p50 %.0f us p99 %.0f us, CPU %.2f us/row%n",
-                    rows, ROW_BYTES, writers, done / seconds, sorted.length / seconds, sorted[sorted.length / 2] / 1e3,
-                    sorted[(int) (sorted.length * 0.99)] / 1e3, (processCpuNanos() - cpu) / 1e3 / done);
+                    "%3d rows x %d bytes, %d writers: %,9.0f rows/s %,7.0f entries/s p50 %.0f us"
+                            + " p99 %.0f us, CPU %.2f us/row%n",
+                    rows,
+                    ROW_BYTES,
+                    writers,
+                    done / seconds,
+                    sorted.length / seconds,
+                    sorted[sorted.length / 2] / 1e3,
+                    sorted[(int) (sorted.length * 0.99)] / 1e3,
+                    (processCpuNanos() - cpu) / 1e3 / done);
         } finally {
             delete(logDirectory);
         }
@@ -64,7 +80,8 @@ final class LogBench {
         for (long now = System.nanoTime(); now < end && count < times.length; count++) {
             Lsn lsn = log.append(new Epoch(1), 1, 1, ByteBuffer.wrap(payload));
             Lsn durable = log.sync(lsn).join();
-            if (count % 1_000 == 999) log.retention().trimTo(durable, RetentionLimits.DEFAULT); // Trim as checkpoints do.
+            // Trim as checkpoints do.
+            if (count % 1_000 == 999) log.retention().trimTo(durable, RetentionLimits.DEFAULT);
             long then = System.nanoTime();
             times[count] = then - now;
             now = then;
@@ -73,7 +90,9 @@ final class LogBench {
     }
 
     private static long processCpuNanos() {
-        return ((com.sun.management.OperatingSystemMXBean) java.lang.management.ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
+        return ((com.sun.management.OperatingSystemMXBean)
+                        java.lang.management.ManagementFactory.getOperatingSystemMXBean())
+                .getProcessCpuTime();
     }
 
     private static void delete(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.Vectors;
+
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +43,9 @@ final class QueryLoad implements AutoCloseable {
     }
 
     private void search(int i, Query.Options options) {
-        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) throw new BenchFailedException("a search returned no hits");
+        if (engine.search(BenchNode.COLLECTION, new Query(query(i), options)).size() == 0) {
+            throw new BenchFailedException("a search returned no hits");
+        }
     }
 
     /**
@@ -55,21 +58,40 @@ final class QueryLoad implements AutoCloseable {
     }
 
     double runSequentially(Samples millis, Query.Options options) {
-        return QUERIES / seconds(() -> {
-            for (int i = 0; i < QUERIES; i++) {
-                int number = i;
-                millis.add(1e3 * seconds(() -> search(number, options)));
-            }
-        });
+        return QUERIES
+                / seconds(
+                        () -> {
+                            for (int i = 0; i < QUERIES; i++) {
+                                int number = i;
+                                millis.add(1e3 * seconds(() -> search(number, options)));
+                            }
+                        });
     }
 
     /** Runs one sequential client per core and returns the total queries per second. */
     double runConcurrently() {
-        return clientCount * QUERIES / seconds(() -> {
-            List<? extends Future<?>> running = IntStream.range(0, clientCount)
-                    .mapToObj(client -> clients.submit(() -> IntStream.range(0, QUERIES).forEach(i -> search(client * QUERIES + i)))).toList();
-            for (Future<?> client : running) await(client);
-        });
+        return clientCount
+                * QUERIES
+                / seconds(
+                        () -> {
+                            List<? extends Future<?>> running =
+                                    IntStream.range(0, clientCount)
+                                            .mapToObj(
+                                                    client ->
+                                                            clients.submit(
+                                                                    () ->
+                                                                            IntStream.range(
+                                                                                            0,
+                                                                                            QUERIES)
+                                                                                    .forEach(
+                                                                                            i ->
+                                                                                                    search(
+                                                                                                            client
+                                                                                                                            * QUERIES
+                                                                                                                    + i))))
+                                            .toList();
+                            for (Future<?> client : running) await(client);
+                        });
     }
 
     /** Runs the queries in batches and returns the queries per second. */
@@ -106,7 +128,9 @@ final class QueryLoad implements AutoCloseable {
         var batch = new float[BATCH][];
         for (int i = 0; i < BATCH; i++) batch[i] = query(number * BATCH + i);
         List<Hits> hits = engine.batchSearch(BenchNode.COLLECTION, Vectors.of(batch), OPTIONS);
-        if (hits.size() != BATCH) throw new BenchFailedException("a batch returned " + hits.size() + " results");
+        if (hits.size() != BATCH) {
+            throw new BenchFailedException("a batch returned " + hits.size() + " results");
+        }
     }
 
     private static void await(Future<?> client) {

@@ -15,21 +15,35 @@ final class SpaceUsage {
     private SpaceUsage() {}
 
     static void measure(BenchNode node, int rows, BenchResults results) {
-        results.put(BenchFigure.DISK_BYTES_PER_ROW, (double) fileBytes(node.directory().resolve("collections")) / rows);
+        results.put(
+                BenchFigure.DISK_BYTES_PER_ROW,
+                (double) fileBytes(node.directory().resolve("collections")) / rows);
         results.put(BenchFigure.LOG_MB, fileBytes(node.directory().resolve("log")) / MB);
         System.gc();
-        results.put(BenchFigure.HEAP_MB, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MB);
+        results.put(
+                BenchFigure.HEAP_MB,
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MB);
         results.put(BenchFigure.OFF_HEAP_COPIES_MB, node.engine().health().quantizedBytes() / MB);
-        long buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct")).mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
+        long buffers =
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
         results.put(BenchFigure.OFF_HEAP_BUFFERS_MB, buffers / MB);
         measureResidentSize(results);
     }
 
     private static void measureResidentSize(BenchResults results) {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
-            lines.filter(line -> line.startsWith("VmRSS:")).findFirst()
-                    .ifPresent(line -> results.put(BenchFigure.RSS_MB, Long.parseLong(line.replaceAll("\\D", "")) * 1024 / MB));
+            lines.filter(line -> line.startsWith("VmRSS:"))
+                    .findFirst()
+                    .ifPresent(
+                            line ->
+                                    results.put(
+                                            BenchFigure.RSS_MB,
+                                            Long.parseLong(line.replaceAll("\\D", ""))
+                                                    * 1024
+                                                    / MB));
         } catch (IOException notLinux) {
             // The resident set size is not reported on this platform.
         }
@@ -37,9 +51,12 @@ final class SpaceUsage {
 
     private static long fileBytes(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         } catch (IOException failure) {
-            throw new BenchFailedException("cannot read " + directory + ": " + failure.getMessage(), failure);
+            throw new BenchFailedException(
+                    "cannot read " + directory + ": " + failure.getMessage(), failure);
         }
     }
 }

@@ -1,7 +1,11 @@
 package io.lynse.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import io.lynse.bench.StageCpu.Stage;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -10,16 +14,21 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Tracks the CPU time of this process by stage. Linux reports it in nanoseconds for every thread, including the JVM's own ({@code /proc/self/task/N/schedstat}), but not for threads that have exited, such as merge threads. The threads are therefore sampled every few milliseconds, and the last sample of each is kept. Without {@code /proc}, every stage is 0. */
+/**
+ * Tracks the CPU time of this process by stage. Linux reports it in nanoseconds for every thread,
+ * including the JVM's own ({@code /proc/self/task/N/schedstat}), but not for threads that have
+ * exited, such as merge threads. The threads are therefore sampled every few milliseconds, and the
+ * last sample of each is kept. Without {@code /proc}, every stage is 0.
+ */
 final class ThreadCpu implements AutoCloseable {
 
     static final String SAMPLER = "lynse-sampler";
 
     private static final long SAMPLE_MILLIS = 20;
     private static final Path TASKS = Path.of("/proc/self/task");
-    private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private static final OperatingSystemMXBean PROCESS =
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
     private record ThreadSample(@Nullable Stage stage, long nanos) {}
 
@@ -38,7 +47,9 @@ final class ThreadCpu implements AutoCloseable {
         sampleThreads();
         var nanos = new EnumMap<Stage, Long>(Stage.class);
         for (ThreadSample lastSample : threads.values()) {
-            if (lastSample.stage != null) nanos.merge(lastSample.stage, lastSample.nanos, Long::sum);
+            if (lastSample.stage != null) {
+                nanos.merge(lastSample.stage, lastSample.nanos, Long::sum);
+            }
         }
         return new StageCpu(nanos, PROCESS.getProcessCpuTime());
     }
@@ -78,7 +89,10 @@ final class ThreadCpu implements AutoCloseable {
                 // Read the name every time, because a new thread starts with its parent's name.
                 Stage stage = stage(Files.readString(TASKS.resolve(threadId + "/comm")));
                 String times = Files.readString(TASKS.resolve(threadId + "/schedstat"));
-                threads.put(threadId, new ThreadSample(stage, Long.parseLong(times.substring(0, times.indexOf(' ')))));
+                threads.put(
+                        threadId,
+                        new ThreadSample(
+                                stage, Long.parseLong(times.substring(0, times.indexOf(' ')))));
             } catch (IOException ended) {
                 // The thread exited after the listing. Its previous sample is kept.
             }

@@ -3,6 +3,11 @@ package io.lynse.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -11,9 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 class BenchFigureTest {
 
@@ -21,7 +23,9 @@ class BenchFigureTest {
     void everyKeyIsDocumented() throws IOException {
         String document = Files.readString(Path.of("../docs/benchmarks.md"));
 
-        for (BenchFigure metric : BenchFigure.values()) assertThat(document).contains("| `" + metric.key() + "` |");
+        for (BenchFigure metric : BenchFigure.values()) {
+            assertThat(document).contains("| `" + metric.key() + "` |");
+        }
     }
 
     @Test
@@ -55,6 +59,7 @@ class BenchFigureTest {
 
     @Test
     void readingUnmeasuredMetricThrows() {
-        assertThatThrownBy(() -> new BenchResults().get(BenchFigure.ROWS)).hasMessageContaining("not measured yet");
+        assertThatThrownBy(() -> new BenchResults().get(BenchFigure.ROWS))
+                .hasMessageContaining("not measured yet");
     }
 }

@@ -29,6 +29,7 @@ class SamplesTest {
 
     @Test
     void medianOfNoSamplesThrows() {
-        assertThatThrownBy(() -> new Samples().median()).hasMessageContaining("nothing was measured");
+        assertThatThrownBy(() -> new Samples().median())
+                .hasMessageContaining("nothing was measured");
     }
 }

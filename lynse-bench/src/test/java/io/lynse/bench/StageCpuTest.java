@@ -3,10 +3,12 @@ package io.lynse.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.bench.StageCpu.Stage;
-import java.util.Map;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.Map;
 
 class StageCpuTest {
 
@@ -26,11 +28,19 @@ class StageCpuTest {
     // Linux truncates thread names to 15 characters.
     @ParameterizedTest
     @CsvSource({
-        "lynse-log, LOG", "lynse-apply, APPLY", "lynse-fold-3, FLUSH",
-        "Lucene Merge Th, MERGE", "lynse-index, MERGE_PUBLISH", "C2 CompilerThre, COMPILER", "C1 CompilerThre, COMPILER",
-        "G1 Conc#0, COLLECTOR", "GC Thread#1, COLLECTOR"
+        "lynse-log, LOG",
+        "lynse-apply, APPLY",
+        "lynse-fold-3, FLUSH",
+        "Lucene Merge Th, MERGE",
+        "lynse-index, MERGE_PUBLISH",
+        "C2 CompilerThre, COMPILER",
+        "C1 CompilerThre, COMPILER",
+        "G1 Conc#0, COLLECTOR",
+        "GC Thread#1, COLLECTOR"
     })
     void threadNameMatchesExactlyOneStage(String thread, Stage stage) {
-        for (Stage other : Stage.values()) assertThat(other.matchesThread(thread)).isEqualTo(other == stage);
+        for (Stage other : Stage.values()) {
+            assertThat(other.matchesThread(thread)).isEqualTo(other == stage);
+        }
     }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.lynse.bench.StageCpu.Stage;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
 
 class ThreadCpuIT {
 
@@ -22,11 +24,17 @@ class ThreadCpuIT {
         try (var cpu = ThreadCpu.start()) {
             StageCpu before = cpu.read();
             var mayEnd = new CountDownLatch(1);
-            Thread worker = Thread.ofPlatform().name("lynse-fold").start(() -> {
-                work();
-                await(mayEnd);
-            });
-            Awaitility.await().atMost(TIMEOUT).until(() -> cpu.read().since(before).of(Stage.FLUSH) >= WORK_NANOS);
+            Thread worker =
+                    Thread.ofPlatform()
+                            .name("lynse-fold")
+                            .start(
+                                    () -> {
+                                        work();
+                                        await(mayEnd);
+                                    });
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> cpu.read().since(before).of(Stage.FLUSH) >= WORK_NANOS);
             mayEnd.countDown();
             worker.join();
 
@@ -42,13 +50,19 @@ class ThreadCpuIT {
         try (var cpu = ThreadCpu.start()) {
             var mayEnd = new CountDownLatch(1);
             var started = new CountDownLatch(1);
-            Thread merge = Thread.ofPlatform().name("Lucene Merge Thread #0").start(() -> {
-                started.countDown();
-                await(mayEnd);
-            });
+            Thread merge =
+                    Thread.ofPlatform()
+                            .name("Lucene Merge Thread #0")
+                            .start(
+                                    () -> {
+                                        started.countDown();
+                                        await(mayEnd);
+                                    });
             started.await(); // the thread name is now visible in /proc
             Thread waiting = Thread.ofPlatform().start(cpu::awaitMerges);
-            Awaitility.await().atMost(TIMEOUT).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
             assertThat(merge.isAlive()).isTrue();
             mayEnd.countDown();
             waiting.join(TimeUnit.MINUTES.toMillis(1));

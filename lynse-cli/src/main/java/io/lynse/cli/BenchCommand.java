@@ -1,23 +1,30 @@
 package io.lynse.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** Lists {@code bench} in the help. {@code bin/lynse} starts the benchmark jar instead of running this command. */
+import java.util.concurrent.Callable;
+
+/**
+ * Lists {@code bench} in the help. {@code bin/lynse} starts the benchmark jar instead of running
+ * this command.
+ */
 @Command(
         name = "bench",
         description = {
-            "Runs benchmarks on this machine. lynse bench engine measures storage and search on one node, without a network.",
+            "Runs benchmarks on this machine. lynse bench engine measures storage and search on one"
+                    + " node, without a network.",
             "See lynse bench engine --help for its options."
         })
 final class BenchCommand implements Callable<Integer> {
 
-    @Unmatched
-    private String[] arguments = {};
+    @Unmatched private String[] arguments = {};
 
     @Override
     public Integer call() {
-        throw new CommandFailedException("run bin/lynse bench " + String.join(" ", arguments).strip() + ", which runs the benchmark jar");
+        throw new CommandFailedException(
+                "run bin/lynse bench "
+                        + String.join(" ", arguments).strip()
+                        + ", which runs the benchmark jar");
     }
 }

@@ -2,12 +2,9 @@ package io.lynse.cli;
 
 import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.client.LynseClient;
-import java.io.PrintWriter;
-import java.net.URI;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -16,12 +13,22 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Operator commands for a running cluster. Each subcommand except {@code adopt} sends one {@code POST /cluster/<command>} request to a coordinator. */
+import java.io.PrintWriter;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Operator commands for a running cluster. Each subcommand except {@code adopt} sends one {@code
+ * POST /cluster/<command>} request to a coordinator.
+ */
 @Command(name = "cluster", description = "Administers a running cluster.")
 final class ClusterCommand implements Runnable {
 
     /** Allows time for a new metadata owner to receive all metadata before it can vote. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
     /** Allows time for an index build. */
     private static final Duration ADOPTION_CALL_TIMEOUT = Duration.ofMinutes(10);
 
@@ -29,13 +36,27 @@ final class ClusterCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--url", scope = ScopeType.INHERIT, paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--url",
+            scope = ScopeType.INHERIT,
+            paramLabel = "URL",
+            defaultValue = "http://127.0.0.1:7637",
+            description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
     private URI url = URI.create("http://127.0.0.1:7637");
 
-    @Option(names = "--api-key", scope = ScopeType.INHERIT, paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "the coordinator's API key, if required (LYNSE_API_KEY)")
+    @Option(
+            names = "--api-key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "KEY",
+            defaultValue = "${env:LYNSE_API_KEY}",
+            description = "the coordinator's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
-    @Option(names = {"-h", "--help"}, scope = ScopeType.INHERIT, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            scope = ScopeType.INHERIT,
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -44,78 +65,192 @@ final class ClusterCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "no subcommand given");
     }
 
-    @Command(name = "change-owners", description = "Sets the shard nodes that store the cluster metadata. Specify one node, or at least three.")
-    int changeOwners(@Parameters(paramLabel = "URI", arity = "1..*", description = "http://HOST:PORT of a shard node") List<String> owners) {
+    @Command(
+            name = "change-owners",
+            description =
+                    "Sets the shard nodes that store the cluster metadata. Specify one node, or at"
+                            + " least three.")
+    int changeOwners(
+            @Parameters(
+                            paramLabel = "URI",
+                            arity = "1..*",
+                            description = "http://HOST:PORT of a shard node")
+                    List<String> owners) {
         return post("change-owners", Map.of("owners", owners));
     }
 
-    @Command(name = "add-group", description = "Adds a shard group of empty nodes. Only new collections use it.")
+    @Command(
+            name = "add-group",
+            description = "Adds a shard group of empty nodes. Only new collections use it.")
     int addGroup(
-            @Parameters(index = "0", paramLabel = "NAME", description = "the name of the new shard group") String name,
-            @Parameters(index = "1", paramLabel = "PRIMARY", description = "http://HOST:PORT of the primary") String primary,
-            @Parameters(index = "2..*", arity = "0..*", paramLabel = "REPLICA", description = "http://HOST:PORT of a replica") @Nullable List<String> replicas) {
-        return post("add-group", Map.of("name", name, "primary", primary, "replicas", replicas == null ? List.of() : replicas));
+            @Parameters(
+                            index = "0",
+                            paramLabel = "NAME",
+                            description = "the name of the new shard group")
+                    String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "PRIMARY",
+                            description = "http://HOST:PORT of the primary")
+                    String primary,
+            @Parameters(
+                            index = "2..*",
+                            arity = "0..*",
+                            paramLabel = "REPLICA",
+                            description = "http://HOST:PORT of a replica")
+                    @Nullable List<String> replicas) {
+        return post(
+                "add-group",
+                Map.of(
+                        "name",
+                        name,
+                        "primary",
+                        primary,
+                        "replicas",
+                        replicas == null ? List.of() : replicas));
     }
 
-    @Command(name = "set-min-active-members", description = "Sets how many members of a shard group must be in sync (active) for the group to accept writes. Applies to all groups.")
-    int setMinActiveMembers(@Parameters(paramLabel = "N", description = "at least 1; includes the primary") int minActiveMembers) {
+    @Command(
+            name = "set-min-active-members",
+            description =
+                    "Sets how many members of a shard group must be in sync (active) for the group"
+                            + " to accept writes. Applies to all groups.")
+    int setMinActiveMembers(
+            @Parameters(paramLabel = "N", description = "at least 1; includes the primary")
+                    int minActiveMembers) {
         return post("set-min-active-members", Map.of("min_active_members", minActiveMembers));
     }
 
-    @Command(name = "switchover", description = "Makes an in-sync (active) replica the primary of its shard group, without failing requests.")
+    @Command(
+            name = "switchover",
+            description =
+                    "Makes an in-sync (active) replica the primary of its shard group, without"
+                            + " failing requests.")
     int switchover(
             @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
-            @Option(names = "--to", paramLabel = "URI", description = "http://HOST:PORT of the new primary; default: the in-sync replica with the longest log") @Nullable String to) {
-        return post("switchover", to == null ? Map.of("group", group) : Map.of("group", group, "to", to));
+            @Option(
+                            names = "--to",
+                            paramLabel = "URI",
+                            description =
+                                    "http://HOST:PORT of the new primary; default: the in-sync"
+                                            + " replica with the longest log")
+                    @Nullable String to) {
+        return post(
+                "switchover",
+                to == null ? Map.of("group", group) : Map.of("group", group, "to", to));
     }
 
-    @Command(name = "add-replica", description = "Adds an empty node to a shard group as a replica. The replica joins the in-sync set when it has caught up.")
-    int addReplica(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the node") String uri) {
+    @Command(
+            name = "add-replica",
+            description =
+                    "Adds an empty node to a shard group as a replica. The replica joins the"
+                            + " in-sync set when it has caught up.")
+    int addReplica(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the node")
+                    String uri) {
         return post("add-replica", Map.of("group", group, "uri", uri));
     }
 
     @Command(name = "remove-replica", description = "Removes a replica from a shard group.")
-    int removeReplica(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    int removeReplica(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica")
+                    String uri) {
         return post("remove-replica", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "mark-stale", description = "Removes a replica from the in-sync set until it has caught up. Meanwhile writes do not wait for it, and it is not promoted automatically.")
-    int markStale(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    @Command(
+            name = "mark-stale",
+            description =
+                    "Removes a replica from the in-sync set until it has caught up. Meanwhile"
+                            + " writes do not wait for it, and it is not promoted automatically.")
+    int markStale(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica")
+                    String uri) {
         return post("mark-stale", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "rebuild", description = "Replaces a replica's data with a snapshot of its primary. The replica then rejoins the in-sync set automatically.")
-    int rebuild(@Parameters(paramLabel = "GROUP", description = "the shard group's name") String group, @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica") String uri) {
+    @Command(
+            name = "rebuild",
+            description =
+                    "Replaces a replica's data with a snapshot of its primary. The replica then"
+                            + " rejoins the in-sync set automatically.")
+    int rebuild(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the replica")
+                    String uri) {
         return post("rebuild", Map.of("group", group, "uri", uri));
     }
 
-    @Command(name = "move", description = "Records a new address for a member that kept its data directory.")
+    @Command(
+            name = "move",
+            description = "Records a new address for a member that kept its data directory.")
     int move(
             @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
-            @Parameters(paramLabel = "OLD_URI", description = "the member's old http://HOST:PORT") String from,
-            @Parameters(paramLabel = "NEW_URI", description = "the member's new http://HOST:PORT") String to) {
+            @Parameters(paramLabel = "OLD_URI", description = "the member's old http://HOST:PORT")
+                    String from,
+            @Parameters(paramLabel = "NEW_URI", description = "the member's new http://HOST:PORT")
+                    String to) {
         return post("move", Map.of("group", group, "from", from, "to", to));
     }
 
-    @Command(name = "force-promote", description = "Promotes a member even if it may lack acknowledged writes. Without --accept-data-loss, only reports what could be lost.")
+    @Command(
+            name = "force-promote",
+            description =
+                    "Promotes a member even if it may lack acknowledged writes. Without"
+                            + " --accept-data-loss, only reports what could be lost.")
     int forcePromote(
             @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
-            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the member to promote") String to,
-            @Option(names = "--accept-data-loss", description = "perform the promotion, even if acknowledged writes are lost") boolean acceptDataLoss) {
-        return post("force-promote", Map.of("group", group, "to", to, "accept_data_loss", acceptDataLoss));
+            @Parameters(
+                            paramLabel = "URI",
+                            description = "http://HOST:PORT of the member to promote")
+                    String to,
+            @Option(
+                            names = "--accept-data-loss",
+                            description =
+                                    "perform the promotion, even if acknowledged writes are lost")
+                    boolean acceptDataLoss) {
+        return post(
+                "force-promote",
+                Map.of("group", group, "to", to, "accept_data_loss", acceptDataLoss));
     }
 
-    @Command(name = "adopt", description = "Copies the collections of a standalone node into the cluster. If it is interrupted, run it again to resume.")
+    @Command(
+            name = "adopt",
+            description =
+                    "Copies the collections of a standalone node into the cluster. If it is"
+                            + " interrupted, run it again to resume.")
     int adopt(
-            @Parameters(paramLabel = "URI", description = "http://HOST:PORT of the source node, which is not modified") URI node,
-            @Option(names = "--node-key", paramLabel = "KEY", description = "the source node's API key, if required") @Nullable String nodeKey) {
-        try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_TIMEOUT); var to = new LynseClient(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
+            @Parameters(
+                            paramLabel = "URI",
+                            description =
+                                    "http://HOST:PORT of the source node, which is not modified")
+                    URI node,
+            @Option(
+                            names = "--node-key",
+                            paramLabel = "KEY",
+                            description = "the source node's API key, if required")
+                    @Nullable String nodeKey) {
+        try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_TIMEOUT);
+                var to = new LynseClient(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
             PrintWriter out = spec.commandLine().getOut();
-            new Adoption(from, to, result -> {
-                out.printf("%s/%s: %,d rows copied, %,d already present, %,d deleted rows skipped%n",
-                        result.collection().database(), result.collection().collection(), result.copied(), result.existing(), result.deleted());
-                out.flush();
-            }).run();
+            new Adoption(
+                            from,
+                            to,
+                            result -> {
+                                out.printf(
+                                        "%s/%s: %,d rows copied, %,d already present, %,d deleted"
+                                                + " rows skipped%n",
+                                        result.collection().database(),
+                                        result.collection().collection(),
+                                        result.copied(),
+                                        result.existing(),
+                                        result.deleted());
+                                out.flush();
+                            })
+                    .run();
             return 0;
         }
     }

@@ -1,8 +1,9 @@
 package io.lynse.cli;
 
+import tools.jackson.databind.JsonNode;
+
 import java.util.ArrayList;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
 
 /** Formats {@code /cluster_info} as a short text summary. */
 final class ClusterSummary {
@@ -16,18 +17,44 @@ final class ClusterSummary {
      */
     static List<String> lines(JsonNode info) {
         var lines = new ArrayList<String>();
-        lines.add("metadata version " + text(info, "meta_epoch") + ", " + text(info, "bucket_count") + " buckets");
+        lines.add(
+                "metadata version "
+                        + text(info, "meta_epoch")
+                        + ", "
+                        + text(info, "bucket_count")
+                        + " buckets");
         for (JsonNode group : info.path("shard_groups")) {
-            lines.add("group %s, epoch %s".formatted(text(group, "name"), text(group, "primary_epoch")));
-            lines.add("  primary  %s  %s".formatted(text(group, "primary"), health(group, text(group, "primary"))));
+            lines.add(
+                    "group %s, epoch %s"
+                            .formatted(text(group, "name"), text(group, "primary_epoch")));
+            lines.add(
+                    "  primary  %s  %s"
+                            .formatted(
+                                    text(group, "primary"), health(group, text(group, "primary"))));
             for (JsonNode replica : group.path("replicas")) {
                 String uri = text(replica, "uri");
-                lines.add("  replica  %s  %s  %s".formatted(uri, health(group, uri), text(replica, "state")));
+                lines.add(
+                        "  replica  %s  %s  %s"
+                                .formatted(uri, health(group, uri), text(replica, "state")));
             }
         }
-        info.path("collections").forEachEntry((name, collection) ->
-                lines.add("collection %s, dimension %s, index %s".formatted(name, text(collection, "dim"), text(collection, "index_mode"))));
-        info.path("degraded_reasons").forEach(reason -> lines.add("degraded: " + (reason.isString() ? reason.stringValue() : reason)));
+        info.path("collections")
+                .forEachEntry(
+                        (name, collection) ->
+                                lines.add(
+                                        "collection %s, dimension %s, index %s"
+                                                .formatted(
+                                                        name,
+                                                        text(collection, "dim"),
+                                                        text(collection, "index_mode"))));
+        info.path("degraded_reasons")
+                .forEach(
+                        reason ->
+                                lines.add(
+                                        "degraded: "
+                                                + (reason.isString()
+                                                        ? reason.stringValue()
+                                                        : reason)));
         return lines;
     }
 

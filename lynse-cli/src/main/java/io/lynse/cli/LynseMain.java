@@ -5,7 +5,9 @@ import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DatasetException;
 import io.lynse.cli.demo.DemoCommand;
 import io.lynse.model.ProductVersion;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -18,18 +20,30 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lynse",
         description = "A distributed vector database compatible with LynseDB's HTTP API.",
-        subcommands = {ServeHelpCommand.class, DemoCommand.class, StatusCommand.class, ClusterCommand.class, BenchCommand.class, HelpCommand.class},
+        subcommands = {
+            ServeHelpCommand.class,
+            DemoCommand.class,
+            StatusCommand.class,
+            ClusterCommand.class,
+            BenchCommand.class,
+            HelpCommand.class
+        },
         footer = {"", "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g."})
 public final class LynseMain implements Runnable {
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    @Spec private @Nullable CommandSpec spec;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
-    @Option(names = {"-V", "--version"}, versionHelp = true, description = "print the version")
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "print the version")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean version;
 
@@ -45,14 +59,20 @@ public final class LynseMain implements Runnable {
 
     @Override
     public void run() {
-        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
+        if (spec == null) {
+            throw new IllegalStateException("picocli did not inject the command spec");
+        }
         throw new ParameterException(spec.commandLine(), "no command given");
     }
 
-    // Errors that the user can fix are printed without a stack trace. Any other exception is a bug and keeps its stack trace.
-    private static int handleFailure(Exception failure, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+    // Errors that the user can fix are printed without a stack trace. Any other exception is a bug
+    // and keeps its stack trace.
+    private static int handleFailure(
+            Exception failure, CommandLine command, CommandLine.ParseResult parsed)
+            throws Exception {
         switch (failure) {
-            case CommandFailedException error -> command.getErr().println("lynse: " + error.getMessage());
+            case CommandFailedException error ->
+                    command.getErr().println("lynse: " + error.getMessage());
             case HttpFailure error -> command.getErr().println("lynse: " + error.getMessage());
             case LynseUnreachable error -> command.getErr().println("lynse: " + error.getMessage());
             case DatasetException error -> command.getErr().println("lynse: " + error.getMessage());

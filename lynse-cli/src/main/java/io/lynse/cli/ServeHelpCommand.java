@@ -1,10 +1,14 @@
 package io.lynse.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
-/** A placeholder that lists {@code serve} in the help text. For this command, {@code bin/lynse} starts the service's jar directly. */
+import java.util.concurrent.Callable;
+
+/**
+ * A placeholder that lists {@code serve} in the help text. For this command, {@code bin/lynse}
+ * starts the service's jar directly.
+ */
 @Command(
         name = "serve",
         aliases = "run",
@@ -14,11 +18,13 @@ import picocli.CommandLine.Unmatched;
         })
 final class ServeHelpCommand implements Callable<Integer> {
 
-    @Unmatched
-    private String[] arguments = {};
+    @Unmatched private String[] arguments = {};
 
     @Override
     public Integer call() {
-        throw new CommandFailedException("run bin/lynse serve " + String.join(" ", arguments).strip() + " instead: the launcher starts the service from its own jar");
+        throw new CommandFailedException(
+                "run bin/lynse serve "
+                        + String.join(" ", arguments).strip()
+                        + " instead: the launcher starts the service from its own jar");
     }
 }

@@ -1,32 +1,47 @@
 package io.lynse.cli;
 
 import io.lynse.cli.client.LynseClient;
-import java.io.PrintWriter;
-import java.net.URI;
-import java.time.Duration;
-import java.util.concurrent.Callable;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import java.io.PrintWriter;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
 /** Prints the cluster status that a coordinator reports. */
-@Command(name = "status", description = "Shows the shard groups, their members and the collections of a cluster.")
+@Command(
+        name = "status",
+        description = "Shows the shard groups, their members and the collections of a cluster.")
 final class StatusCommand implements Callable<Integer> {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    @Spec private @Nullable CommandSpec spec;
 
-    @Option(names = "--url", paramLabel = "URL", defaultValue = "http://127.0.0.1:7637", description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            defaultValue = "http://127.0.0.1:7637",
+            description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
     private URI url = URI.create("http://127.0.0.1:7637");
 
-    @Option(names = "--api-key", paramLabel = "KEY", defaultValue = "${env:LYNSE_API_KEY}", description = "the coordinator's API key, if required (LYNSE_API_KEY)")
+    @Option(
+            names = "--api-key",
+            paramLabel = "KEY",
+            defaultValue = "${env:LYNSE_API_KEY}",
+            description = "the coordinator's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -41,7 +56,9 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private PrintWriter out() {
-        if (spec == null) throw new IllegalStateException("picocli did not inject the command spec");
+        if (spec == null) {
+            throw new IllegalStateException("picocli did not inject the command spec");
+        }
         return spec.commandLine().getOut();
     }
 }

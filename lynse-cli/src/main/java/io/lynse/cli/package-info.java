@@ -1,4 +1,7 @@
-/** The {@code lynse} command and its subcommands, which use the public HTTP API like any other client. */
+/**
+ * The {@code lynse} command and its subcommands, which use the public HTTP API like any other
+ * client.
+ */
 @NullMarked
 package io.lynse.cli;
 

@@ -3,8 +3,17 @@ package io.lynse.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.cli.demo.StubCoordinator;
-import io.lynse.cli.demo.StubCoordinator.Response;
 import io.lynse.cli.demo.StubCoordinator.Request;
+import io.lynse.cli.demo.StubCoordinator.Response;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import picocli.CommandLine;
+
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,11 +22,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
-import tools.jackson.databind.json.JsonMapper;
 
 class ClusterCommandIT {
 
@@ -38,13 +42,24 @@ class ClusterCommandIT {
     @Test
     void changeOwnersSendsOneRequest() {
         coordinator.on("/cluster/change-owners", _ -> Response.ok("{\"owners\":[\"http://a:1\"]}"));
-        assertThat(run("change-owners", "http://a:1", "http://b:1", "http://c:1", "--api-key", "k")).isZero();
+        assertThat(run("change-owners", "http://a:1", "http://b:1", "http://c:1", "--api-key", "k"))
+                .isZero();
         assertThat(out.toString()).contains("http://a:1");
-        assertThat(coordinator.requests()).hasSize(1).first().satisfies(request -> {
-            assertThat(request.method()).isEqualTo("POST");
-            assertThat(request.headers()).containsEntry("Authorization", "Bearer k");
-            assertThat(JsonMapper.shared().readTree(request.text()).at("/owners/2").asString()).isEqualTo("http://c:1");
-        });
+        assertThat(coordinator.requests())
+                .hasSize(1)
+                .first()
+                .satisfies(
+                        request -> {
+                            assertThat(request.method()).isEqualTo("POST");
+                            assertThat(request.headers())
+                                    .containsEntry("Authorization", "Bearer k");
+                            assertThat(
+                                            JsonMapper.shared()
+                                                    .readTree(request.text())
+                                                    .at("/owners/2")
+                                                    .asString())
+                                    .isEqualTo("http://c:1");
+                        });
     }
 
     @Test
@@ -52,8 +67,15 @@ class ClusterCommandIT {
         coordinator.on("/cluster/add-group", _ -> Response.ok("{}"));
         assertThat(run("add-group", "sg9", "http://a:1", "http://b:1", "http://c:1")).isZero();
         assertThat(run("add-group", "sg9", "http://a:1")).isZero();
-        var bodies = coordinator.requests().stream().map(request -> JsonMapper.shared().readTree(request.text())).toList();
-        assertThat(bodies.getFirst()).isEqualTo(JsonMapper.shared().readTree("{\"name\":\"sg9\",\"primary\":\"http://a:1\",\"replicas\":[\"http://b:1\",\"http://c:1\"]}"));
+        var bodies =
+                coordinator.requests().stream()
+                        .map(request -> JsonMapper.shared().readTree(request.text()))
+                        .toList();
+        assertThat(bodies.getFirst())
+                .isEqualTo(
+                        JsonMapper.shared()
+                                .readTree(
+                                        "{\"name\":\"sg9\",\"primary\":\"http://a:1\",\"replicas\":[\"http://b:1\",\"http://c:1\"]}"));
         assertThat(bodies.getLast().at("/replicas").size()).isZero();
     }
 
@@ -62,27 +84,61 @@ class ClusterCommandIT {
         coordinator.on("/cluster/set-min-active-members", _ -> Response.ok("{}"));
         assertThat(run("set-min-active-members", "2")).isZero();
         assertThat(run("set-min-active-members", "two")).isEqualTo(2);
-        assertThat(coordinator.requests()).singleElement().satisfies(request ->
-                assertThat(JsonMapper.shared().readTree(request.text())).isEqualTo(JsonMapper.shared().readTree("{\"min_active_members\":2}")));
+        assertThat(coordinator.requests())
+                .singleElement()
+                .satisfies(
+                        request ->
+                                assertThat(JsonMapper.shared().readTree(request.text()))
+                                        .isEqualTo(
+                                                JsonMapper.shared()
+                                                        .readTree("{\"min_active_members\":2}")));
     }
 
     @Test
     void eachGroupCommandSendsOneRequest() {
-        for (String command : List.of("switchover", "add-replica", "remove-replica", "mark-stale", "rebuild", "move", "force-promote")) coordinator.on("/cluster/" + command, _ -> Response.ok("{}"));
+        for (String command :
+                List.of(
+                        "switchover",
+                        "add-replica",
+                        "remove-replica",
+                        "mark-stale",
+                        "rebuild",
+                        "move",
+                        "force-promote")) {
+            coordinator.on("/cluster/" + command, _ -> Response.ok("{}"));
+        }
         assertThat(run("switchover", "sg0")).isZero();
         assertThat(run("switchover", "sg0", "--to", "http://b:1")).isZero();
-        for (String command : List.of("add-replica", "remove-replica", "mark-stale", "rebuild")) assertThat(run(command, "sg0", "http://b:1")).isZero();
+        for (String command : List.of("add-replica", "remove-replica", "mark-stale", "rebuild")) {
+            assertThat(run(command, "sg0", "http://b:1")).isZero();
+        }
         assertThat(run("move", "sg0", "http://b:1", "http://c:1")).isZero();
         assertThat(run("force-promote", "sg0", "http://b:1")).isZero();
         assertThat(run("force-promote", "sg0", "http://b:1", "--accept-data-loss")).isZero();
         var replica = "{\"group\":\"sg0\",\"uri\":\"http://b:1\"}";
-        assertThat(coordinator.requests().stream().map(request -> JsonMapper.shared().readTree(request.text())).toList()).isEqualTo(Stream.of(
-                "{\"group\":\"sg0\"}", "{\"group\":\"sg0\",\"to\":\"http://b:1\"}", replica, replica, replica, replica, "{\"group\":\"sg0\",\"from\":\"http://b:1\",\"to\":\"http://c:1\"}",
-                "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":false}", "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":true}")
-                .map(JsonMapper.shared()::readTree).toList());
+        assertThat(
+                        coordinator.requests().stream()
+                                .map(request -> JsonMapper.shared().readTree(request.text()))
+                                .toList())
+                .isEqualTo(
+                        Stream.of(
+                                        "{\"group\":\"sg0\"}",
+                                        "{\"group\":\"sg0\",\"to\":\"http://b:1\"}",
+                                        replica,
+                                        replica,
+                                        replica,
+                                        replica,
+                                        "{\"group\":\"sg0\",\"from\":\"http://b:1\",\"to\":\"http://c:1\"}",
+                                        "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":false}",
+                                        "{\"group\":\"sg0\",\"to\":\"http://b:1\",\"accept_data_loss\":true}")
+                                .map(JsonMapper.shared()::readTree)
+                                .toList());
     }
 
-    /** {@code /add} is retried only if the response shows that nothing was written. The other requests are idempotent, so they are also retried after a 504. */
+    /**
+     * {@code /add} is retried only if the response shows that nothing was written. The other
+     * requests are idempotent, so they are also retried after a 504.
+     */
     @Test
     void adoptRetriesOnlyWhenItIsSafe() throws IOException {
         try (var node = new StubCoordinator()) {
@@ -93,12 +149,22 @@ class ClusterCommandIT {
                     .on("/query", _ -> Response.ok("{\"result\":[7]}"))
                     .on("/read_by_only_id", _ -> Response.ok("{\"item\":[[[1]],[7],[{}]]}"))
                     .on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-L2\"}"));
-            coordinator.on("/query", _ -> Response.ok("{\"result\":[]}")).on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-IP\"}"));
-            List<String> changes = List.of("/create_database", "/required_collection", "/add", "/build_index");
-            for (String change : changes) coordinator.on(change, failOnce(change.equals("/add") ? 503 : 504));
+            coordinator
+                    .on("/query", _ -> Response.ok("{\"result\":[]}"))
+                    .on("/index_mode", _ -> Response.ok("{\"index_mode\":\"FLAT-IP\"}"));
+            List<String> changes =
+                    List.of("/create_database", "/required_collection", "/add", "/build_index");
+            for (String change : changes) {
+                coordinator.on(change, failOnce(change.equals("/add") ? 503 : 504));
+            }
             assertThat(run("adopt", node.uri().toString())).as("%s", err).isZero();
-            assertThat(coordinator.requests().stream().map(Request::path).filter(changes::contains).toList())
-                    .isEqualTo(changes.stream().flatMap(change -> Stream.of(change, change)).toList());
+            assertThat(
+                            coordinator.requests().stream()
+                                    .map(Request::path)
+                                    .filter(changes::contains)
+                                    .toList())
+                    .isEqualTo(
+                            changes.stream().flatMap(change -> Stream.of(change, change)).toList());
 
             coordinator.on("/add", failOnce(504));
             assertThat(run("adopt", node.uri().toString())).isEqualTo(1);
@@ -107,14 +173,21 @@ class ClusterCommandIT {
 
     private static Function<Request, Response> failOnce(int status) {
         var failed = new AtomicBoolean();
-        return _ -> failed.getAndSet(true) ? Response.ok("{}") : Response.error(status, "{\"error\":\"not now\"}");
+        return _ ->
+                failed.getAndSet(true)
+                        ? Response.ok("{}")
+                        : Response.error(status, "{\"error\":\"not now\"}");
     }
 
     @Test
     void rejectionPrintsOneLineAndExitsWith1() {
-        coordinator.on("/cluster/change-owners", _ -> Response.error(400, "{\"error\":\"two metadata owners are not supported\"}"));
+        coordinator.on(
+                "/cluster/change-owners",
+                _ -> Response.error(400, "{\"error\":\"two metadata owners are not supported\"}"));
         assertThat(run("change-owners", "http://a:1", "http://b:1")).isEqualTo(1);
-        assertThat(err.toString()).contains("two metadata owners are not supported").doesNotContain("\tat ");
+        assertThat(err.toString())
+                .contains("two metadata owners are not supported")
+                .doesNotContain("\tat ");
     }
 
     @Test

@@ -3,13 +3,17 @@ package io.lynse.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.ProductVersion;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import picocli.CommandLine;
+
 import tools.jackson.databind.json.JsonMapper;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
 
 class LynseMainTest {
 
@@ -36,14 +40,16 @@ class LynseMainTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "destroy              | Unmatched argument at index 0: 'destroy'",
-        "demo --twice         | Unknown option: '--twice'",
-        "demo --port x        | Invalid value for option '--port'",
-        "demo --port          | Missing required parameter for option '--port'",
-        "status --url         | Missing required parameter for option '--url'",
-        "demo extra           | Unmatched argument at index 1: 'extra'",
-    })
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "destroy              | Unmatched argument at index 0: 'destroy'",
+                "demo --twice         | Unknown option: '--twice'",
+                "demo --port x        | Invalid value for option '--port'",
+                "demo --port          | Missing required parameter for option '--port'",
+                "status --url         | Missing required parameter for option '--url'",
+                "demo extra           | Unmatched argument at index 1: 'extra'",
+            })
     void usageErrorExitsWith2AndNamesTheProblem(String arguments, String expected) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(expected);
@@ -65,24 +71,30 @@ class LynseMainTest {
     @Test
     void benchPointsToTheLauncher() {
         assertThat(run("bench", "engine", "--json")).isEqualTo(1);
-        assertThat(err.toString()).contains("bin/lynse bench engine --json").doesNotContain("\tat ");
+        assertThat(err.toString())
+                .contains("bin/lynse bench engine --json")
+                .doesNotContain("\tat ");
     }
 
     @Test
     void summarizesClusterByGroup() {
-        String info = """
+        String info =
+                """
                 {"meta_epoch": 12, "bucket_count": 4096, "collections": {"demo/packages": {"dim": 384, "index_mode": "FLAT-IP"}},
                  "shard_groups": [{"name": "sg0", "primary": "http://a:1", "primary_epoch": 3, "replicas": [{"uri": "http://b:2", "state": "stale"}],
                                    "nodes": [{"uri": "http://b:2", "state": "unhealthy"}, {"uri": "http://a:1", "state": "healthy"}]}],
-                 "degraded": true, "degraded_reasons": ["http://b:2 is unhealthy"]}""";
-        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree(info))).containsExactly(
-                "metadata version 12, 4096 buckets",
-                "group sg0, epoch 3",
-                "  primary  http://a:1  healthy",
-                "  replica  http://b:2  unhealthy  stale",
-                "collection demo/packages, dimension 384, index FLAT-IP",
-                "degraded: http://b:2 is unhealthy");
-        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree("{}"))).containsExactly("metadata version ?, ? buckets");
+                 "degraded": true, "degraded_reasons": ["http://b:2 is unhealthy"]}\
+                """;
+        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree(info)))
+                .containsExactly(
+                        "metadata version 12, 4096 buckets",
+                        "group sg0, epoch 3",
+                        "  primary  http://a:1  healthy",
+                        "  replica  http://b:2  unhealthy  stale",
+                        "collection demo/packages, dimension 384, index FLAT-IP",
+                        "degraded: http://b:2 is unhealthy");
+        assertThat(ClusterSummary.lines(JsonMapper.shared().readTree("{}")))
+                .containsExactly("metadata version ?, ? buckets");
     }
 
     private int run(String... arguments) {

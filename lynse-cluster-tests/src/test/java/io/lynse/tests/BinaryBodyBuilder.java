@@ -1,14 +1,18 @@
 package io.lynse.tests;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Builds binary request bodies as a client does, independently of the server's code. The formats are in docs/reference/http-api.md. */
+/**
+ * Builds binary request bodies as a client does, independently of the server's code. The formats
+ * are in docs/reference/http-api.md.
+ */
 public final class BinaryBodyBuilder {
 
     private static final int SCALAR_BYTES = 9;
@@ -42,10 +46,11 @@ public final class BinaryBodyBuilder {
 
     private void writeObject(Map<String, ?> pairs) {
         writeCount(pairs.size());
-        pairs.forEach((key, value) -> {
-            writeString(key);
-            writeValue(value);
-        });
+        pairs.forEach(
+                (key, value) -> {
+                    writeString(key);
+                    writeValue(value);
+                });
     }
 
     private void writeValue(@Nullable Object value) {
@@ -54,7 +59,8 @@ public final class BinaryBodyBuilder {
             case Boolean bool -> out.write(bool ? 2 : 1);
             case Integer number -> writeInteger(number);
             case Long number -> writeInteger(number);
-            case Double number -> append(littleEndian(SCALAR_BYTES).put((byte) 5).putDouble(number));
+            case Double number ->
+                    append(littleEndian(SCALAR_BYTES).put((byte) 5).putDouble(number));
             case String text -> {
                 out.write(6);
                 writeString(text);
@@ -67,10 +73,11 @@ public final class BinaryBodyBuilder {
             case Map<?, ?> pairs -> {
                 out.write(8);
                 writeCount(pairs.size());
-                pairs.forEach((key, inner) -> {
-                    writeString(String.valueOf(key));
-                    writeValue(inner);
-                });
+                pairs.forEach(
+                        (key, inner) -> {
+                            writeString(String.valueOf(key));
+                            writeValue(inner);
+                        });
             }
             default -> throw new IllegalArgumentException("unsupported field value: " + value);
         }

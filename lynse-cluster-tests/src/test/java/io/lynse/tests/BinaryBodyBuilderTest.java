@@ -2,13 +2,14 @@ package io.lynse.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 class BinaryBodyBuilderTest {
 
@@ -20,7 +21,20 @@ class BinaryBodyBuilderTest {
         row.put("b", Arrays.asList(null, -2));
         List<@Nullable Map<String, Object>> rows = Arrays.asList(row, null);
 
-        assertThat(new BinaryBodyBuilder().fields(rows).bytes()).isEqualTo(HexFormat.of().parseHex("4c44424631" + "02000000"
-                + "01" + "02000000" + "0100000061" + "040100000000000000" + "0100000062" + "0702000000" + "00" + "03feffffffffffffff" + "00"));
+        assertThat(new BinaryBodyBuilder().fields(rows).bytes())
+                .isEqualTo(
+                        HexFormat.of()
+                                .parseHex(
+                                        "4c44424631"
+                                                + "02000000"
+                                                + "01"
+                                                + "02000000"
+                                                + "0100000061"
+                                                + "040100000000000000"
+                                                + "0100000062"
+                                                + "0702000000"
+                                                + "00"
+                                                + "03feffffffffffffff"
+                                                + "00"));
     }
 }

@@ -1,4 +1,6 @@
-/** Tests of the whole system: architecture rules, API compatibility, real processes and simulation. */
+/**
+ * Tests of the whole system: architecture rules, API compatibility, real processes and simulation.
+ */
 @NullMarked
 package io.lynse.tests;
 

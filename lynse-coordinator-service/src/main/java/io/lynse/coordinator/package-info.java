@@ -1,4 +1,7 @@
-/** The coordinator, which presents a cluster as one HTTP API: it routes requests, merges results and runs failover. */
+/**
+ * The coordinator, which presents a cluster as one HTTP API: it routes requests, merges results and
+ * runs failover.
+ */
 @NullMarked
 package io.lynse.coordinator;
 

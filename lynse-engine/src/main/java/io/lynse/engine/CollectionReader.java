@@ -31,6 +31,10 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.index.Metric;
+
+import org.apache.lucene.index.CorruptIndexException;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -38,13 +42,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import org.apache.lucene.index.CorruptIndexException;
-import org.jspecify.annotations.Nullable;
 
-/** Implements the read operations of {@link Engine}, which documents their errors. Each read uses one {@link ReadView} of one collection. */
+/**
+ * Implements the read operations of {@link Engine}, which documents their errors. Each read uses
+ * one {@link ReadView} of one collection.
+ */
 final class CollectionReader {
 
-    /** Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax tree. */
+    /**
+     * Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax
+     * tree.
+     */
     private static final long CONDITION_BYTES_PER_CHAR = 256;
 
     private final Supplier<Catalog> catalog;
@@ -54,7 +62,12 @@ final class CollectionReader {
     private final ComputePool pool;
     private final FilterCache filters = new FilterCache();
 
-    CollectionReader(Supplier<Catalog> catalog, OpenCollections collections, Searcher searcher, QuantizedVectorCache copies, ComputePool pool) {
+    CollectionReader(
+            Supplier<Catalog> catalog,
+            OpenCollections collections,
+            Searcher searcher,
+            QuantizedVectorCache copies,
+            ComputePool pool) {
         this.catalog = catalog;
         this.collections = collections;
         this.searcher = searcher;
@@ -63,51 +76,105 @@ final class CollectionReader {
     }
 
     Hits search(CollectionId id, Query query, RequestMemory memory, Deadline deadline) {
-        return withView(id, (info, view) -> {
-            float[][] one = {query.vector()};
-            validateQuery(one[0], view.dimension());
-            reserveMemory(new BatchPlan(1, Math.min(query.options().k(), view.counts().live())), memory);
-            return searcher.search(scope(view, query.options().where(), memory, deadline), metric(info, query.options()), collections.get(id).index(), one, query.options(), memory).getFirst();
-        });
+        return withView(
+                id,
+                (info, view) -> {
+                    float[][] one = {query.vector()};
+                    validateQuery(one[0], view.dimension());
+                    reserveMemory(
+                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live())),
+                            memory);
+                    return searcher.search(
+                                    scope(view, query.options().where(), memory, deadline),
+                                    metric(info, query.options()),
+                                    collections.get(id).index(),
+                                    one,
+                                    query.options(),
+                                    memory)
+                            .getFirst();
+                });
     }
 
     private static void reserveMemory(BatchPlan batch, RequestMemory memory) {
         memory.countHeap(batch.resultBytes() + batch.scratchBytes());
     }
 
-    /** A coordinator that merges results needs comparable scores from all groups, including one that has not applied a metric change yet. The metric of the request therefore takes precedence. */
+    /**
+     * A coordinator that merges results needs comparable scores from all groups, including one that
+     * has not applied a metric change yet. The metric of the request therefore takes precedence.
+     */
     private static Metric metric(CollectionInfo info, Query.Options options) {
         return Objects.requireNonNullElse(options.metric(), info.metric());
     }
 
-    List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
-        return withView(id, (info, view) -> {
-            var batch = new BatchPlan(queries.count(), Math.min(options.k(), view.counts().live()));
-            reserveMemory(batch, memory);
-            FilteredRows scope = scope(view, options.where(), memory, deadline);
-            var results = new ArrayList<Hits>(queries.count());
-            for (int from = 0; from < queries.count(); from += batch.blockQueries()) {
-                if (deadline.passed()) throw deadlineExceeded(from, queries.count());
-                var block = new float[Math.min(batch.blockQueries(), queries.count() - from)][];
-                for (int q = 0; q < block.length; q++) validateQuery(block[q] = queries.row(from + q), view.dimension());
-                results.addAll(searcher.search(scope, metric(info, options), collections.get(id).index(), block, options, memory));
-            }
-            memory.uncountHeap(batch.scratchBytes());
-            return results;
-        });
+    List<Hits> batchSearch(
+            CollectionId id,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
+        return withView(
+                id,
+                (info, view) -> {
+                    var batch =
+                            new BatchPlan(
+                                    queries.count(), Math.min(options.k(), view.counts().live()));
+                    reserveMemory(batch, memory);
+                    FilteredRows scope = scope(view, options.where(), memory, deadline);
+                    var results = new ArrayList<Hits>(queries.count());
+                    for (int from = 0; from < queries.count(); from += batch.blockQueries()) {
+                        if (deadline.passed()) throw deadlineExceeded(from, queries.count());
+                        var block =
+                                new float[Math.min(batch.blockQueries(), queries.count() - from)][];
+                        for (int q = 0; q < block.length; q++) {
+                            validateQuery(block[q] = queries.row(from + q), view.dimension());
+                        }
+                        results.addAll(
+                                searcher.search(
+                                        scope,
+                                        metric(info, options),
+                                        collections.get(id).index(),
+                                        block,
+                                        options,
+                                        memory));
+                    }
+                    memory.uncountHeap(batch.scratchBytes());
+                    return results;
+                });
     }
 
-    Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Deadline deadline) {
-        return withView(id, (info, view) -> {
-            FilteredRows scope = scope(view, selection instanceof RowSelection.Where(Condition condition) ? condition : null, memory, deadline);
-            return runOnPool(view, () -> new RowReader(scope).read(selection, withVectors, withFields, memory));
-        });
+    Rows read(
+            CollectionId id,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            Deadline deadline) {
+        return withView(
+                id,
+                (info, view) -> {
+                    FilteredRows scope =
+                            scope(
+                                    view,
+                                    selection instanceof RowSelection.Where(Condition condition)
+                                            ? condition
+                                            : null,
+                                    memory,
+                                    deadline);
+                    return runOnPool(
+                            view,
+                            () ->
+                                    new RowReader(scope)
+                                            .read(selection, withVectors, withFields, memory));
+                });
     }
 
-    private FilteredRows scope(ReadView view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
+    private FilteredRows scope(
+            ReadView view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
         if (where == null) return FilteredRows.all(view);
         long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
-        long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE; // one bit per row, held until the request ends
+        // One bit per row, held until the request ends.
+        long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
         memory.countHeap(parseBytes + bitsetBytes);
         try {
             return runOnPool(view, () -> filters.select(view, where, deadline));
@@ -117,22 +184,27 @@ final class CollectionReader {
     }
 
     boolean hasRow(CollectionId id, RowId row) {
-        return withView(id, (info, view) -> runOnPool(view, () -> new RowReader(view).contains(row)));
+        return withView(
+                id, (info, view) -> runOnPool(view, () -> new RowReader(view).contains(row)));
     }
 
     CollectionStats stats(CollectionId id, boolean withFieldNames) {
-        return withView(id, (info, view) -> {
-            RowCounts counts = view.counts();
-            return new CollectionStats(
-                    info,
-                    counts.rows(),
-                    counts.tombstones(),
-                    counts.largestIntId(),
-                    counts.rowsEver(),
-                    counts.holdsTextIds(),
-                    withFieldNames ? runOnPool(view, () -> new RowReader(view).fieldNames()) : List.of(),
-                    collections.directory(id).toString());
-        });
+        return withView(
+                id,
+                (info, view) -> {
+                    RowCounts counts = view.counts();
+                    return new CollectionStats(
+                            info,
+                            counts.rows(),
+                            counts.tombstones(),
+                            counts.largestIntId(),
+                            counts.rowsEver(),
+                            counts.holdsTextIds(),
+                            withFieldNames
+                                    ? runOnPool(view, () -> new RowReader(view).fieldNames())
+                                    : List.of(),
+                            collections.directory(id).toString());
+                });
     }
 
     ScanCost scanCost(CollectionId id) {
@@ -140,17 +212,32 @@ final class CollectionReader {
     }
 
     IndexStats indexFigures(CollectionId id) {
-        return withView(id, (info, view) -> {
-            Collection collection = collections.get(id);
-            HnswIndex wanted = collection.index();
-            long unlinked = wanted == null ? 0 : Searcher.unlinkedRows(view, wanted.graph().metric());
-            return new IndexStats(collection.indexState(), collection.indexBuilds(), unlinked);
-        });
+        return withView(
+                id,
+                (info, view) -> {
+                    Collection collection = collections.get(id);
+                    HnswIndex wanted = collection.index();
+                    long unlinked =
+                            wanted == null
+                                    ? 0
+                                    : Searcher.unlinkedRows(view, wanted.graph().metric());
+                    return new IndexStats(
+                            collection.indexState(), collection.indexBuilds(), unlinked);
+                });
     }
 
-    /** Aborts a batch after its deadline: the caller no longer waits, and other requests need the CPU. */
+    /**
+     * Aborts a batch after its deadline: the caller no longer waits, and other requests need the
+     * CPU.
+     */
     private static LynseException deadlineExceeded(int completed, int queries) {
-        return new LynseException(new LynseError.DeadlineExceeded(completed + " of " + queries + " queries completed before the deadline; send fewer queries per request"));
+        return new LynseException(
+                new LynseError.DeadlineExceeded(
+                        completed
+                                + " of "
+                                + queries
+                                + " queries completed before the deadline; send fewer queries per"
+                                + " request"));
     }
 
     private static void validateQuery(float[] query, int dimension) {
@@ -158,7 +245,9 @@ final class CollectionReader {
             throw invalid("Dimension mismatch: expected " + dimension + ", got " + query.length);
         }
         for (float element : query) {
-            if (!Float.isFinite(element)) throw invalid("a query vector has a component that is NaN or infinite");
+            if (!Float.isFinite(element)) {
+                throw invalid("a query vector has a component that is NaN or infinite");
+            }
         }
     }
 
@@ -167,13 +256,22 @@ final class CollectionReader {
     }
 
     private <T> T withView(CollectionId id, ViewFunction<T> function) {
-        CollectionInfo info = catalog.get().byId(id).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", id.toString())));
+        CollectionInfo info =
+                catalog.get()
+                        .byId(id)
+                        .orElseThrow(
+                                () ->
+                                        new LynseException(
+                                                new LynseError.NotFound(
+                                                        "collection", id.toString())));
         Collection collection = collections.getForRead(id);
         ReadView view = collection.view();
         try {
             return function.apply(info, view);
         } catch (UncheckedIOException failed) {
-            throw failed.getCause() instanceof CorruptIndexException corruption ? collection.reportCorruption(corruption) : failed;
+            throw failed.getCause() instanceof CorruptIndexException corruption
+                    ? collection.reportCorruption(corruption)
+                    : failed;
         } finally {
             release(view);
         }
@@ -189,7 +287,8 @@ final class CollectionReader {
         try {
             view.close();
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot close the files of a view: " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot close the files of a view: " + failure.getMessage(), failure);
         }
     }
 

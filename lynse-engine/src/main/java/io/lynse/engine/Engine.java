@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
@@ -37,19 +38,23 @@ import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The storage and search engine of one node. Thread-safe, including for virtual threads. Methods that block say so.
+ * The storage and search engine of one node. Thread-safe, including for virtual threads. Methods
+ * that block say so.
  *
  * <p>A read sees every write whose future completed before the read started.
  *
- * <p>The data directory contains {@code node.id}, {@code lynse.lock}, {@code log/}, {@code catalog}, and the Lucene files of each collection in {@code collections/ID/}.
+ * <p>The data directory contains {@code node.id}, {@code lynse.lock}, {@code log/}, {@code
+ * catalog}, and the Lucene files of each collection in {@code collections/ID/}.
  */
 public final class Engine implements AutoCloseable {
 
@@ -58,33 +63,48 @@ public final class Engine implements AutoCloseable {
     private final LocalReplica replica;
     private final EngineHealth health;
 
-    private Engine(EngineSettings settings, StorageSettings storage, FlushObserver observer, EngineResources resources, boolean ownsResources) {
+    private Engine(
+            EngineSettings settings,
+            StorageSettings storage,
+            FlushObserver observer,
+            EngineResources resources,
+            boolean ownsResources) {
         this.resources = resources;
         this.ownsResources = ownsResources;
-        replica = LocalReplica.open(storage, new VectorFormat(settings, resources, observer), resources.storage);
+        replica =
+                LocalReplica.open(
+                        storage,
+                        new VectorFormat(settings, resources, observer),
+                        resources.storage);
         health = new EngineHealth(replica, resources);
     }
 
     /**
-     * Opens a data directory and recovers it to its last committed entry, according to its stored {@link CommitRule}.
+     * Opens a data directory and recovers it to its last committed entry, according to its stored
+     * {@link CommitRule}.
      *
-     * @return the engine. It is {@linkplain #quarantine quarantined} if the log or the catalog is corrupt. A corrupt collection only makes that collection unavailable.
-     * @throws StorageOpenException if the directory is in use, belongs to another program, is not readable and writable, or was written by a newer version
+     * @return the engine. It is {@linkplain #quarantine quarantined} if the log or the catalog is
+     *     corrupt. A corrupt collection only makes that collection unavailable.
+     * @throws StorageOpenException if the directory is in use, belongs to another program, is not
+     *     readable and writable, or was written by a newer version
      */
     public static Engine open(EngineSettings settings) {
         return open(settings, FlushObserver.NONE);
     }
 
     /**
-     * Opens an engine that shares thread pools and memory budgets with others. Closing the engine leaves them running.
-     * {@link #open(EngineSettings)} creates private ones instead.
+     * Opens an engine that shares thread pools and memory budgets with others. Closing the engine
+     * leaves them running. {@link #open(EngineSettings)} creates private ones instead.
      */
     public static Engine open(EngineSettings settings, EngineResources resources) {
-        StorageSettings storage = settings.storage(LogSettings.DEFAULT, DiskSpace.of(settings.directory()));
+        StorageSettings storage =
+                settings.storage(LogSettings.DEFAULT, DiskSpace.of(settings.directory()));
         return new Engine(settings, storage, FlushObserver.NONE, resources, false);
     }
 
-    /** @param observer lets a test pause flushes */
+    /**
+     * @param observer lets a test pause flushes
+     */
     static Engine open(EngineSettings settings, FlushObserver observer) {
         return open(settings, LogSettings.DEFAULT, observer);
     }
@@ -93,18 +113,28 @@ public final class Engine implements AutoCloseable {
         return open(settings, logSettings, observer, DiskSpace.of(settings.directory()));
     }
 
-    /** @param space lets a test simulate a full disk */
-    static Engine open(EngineSettings settings, LogSettings logSettings, FlushObserver observer, DiskSpace space) {
+    /**
+     * @param space lets a test simulate a full disk
+     */
+    static Engine open(
+            EngineSettings settings,
+            LogSettings logSettings,
+            FlushObserver observer,
+            DiskSpace space) {
         var resources = new EngineResources(settings, observer);
         try {
-            return new Engine(settings, settings.storage(logSettings, space), observer, resources, true);
+            return new Engine(
+                    settings, settings.storage(logSettings, space), observer, resources, true);
         } catch (RuntimeException failure) {
             resources.close();
             throw failure;
         }
     }
 
-    /** Returns why this node's data is quarantined and what the operator should do, or null if it is not. In quarantine, calls that need the data fail with Unavailable. */
+    /**
+     * Returns why this node's data is quarantined and what the operator should do, or null if it is
+     * not. In quarantine, calls that need the data fail with Unavailable.
+     */
     public @Nullable String quarantine() {
         return replica.quarantineReason();
     }
@@ -135,15 +165,22 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Appends an entry to the log, fsyncs it in a group commit, and applies it. If the queue is full, blocks for a limited time.
+     * Appends an entry to the log, fsyncs it in a group commit, and applies it. If the queue is
+     * full, blocks for a limited time.
      *
-     * <p>A retry with a known write id gets the result and LSN of the first attempt. On failure, the future completes with a LynseException:
+     * <p>A retry with a known write id gets the result and LSN of the first attempt. On failure,
+     * the future completes with a LynseException:
+     *
      * <ul>
-     * <li>If nothing was appended, the error is Overloaded, Unavailable, StaleEpoch (the log has a later epoch), InvalidArgument (a malformed payload), KeyReused, or Conflict (on a shard group member).
-     * <li>If the entry was appended and then the disk failed or the entry was truncated, the error is OutcomeUnknown.
+     *   <li>If nothing was appended, the error is Overloaded, Unavailable, StaleEpoch (the log has
+     *       a later epoch), InvalidArgument (a malformed payload), KeyReused, or Conflict (on a
+     *       shard group member).
+     *   <li>If the entry was appended and then the disk failed or the entry was truncated, the
+     *       error is OutcomeUnknown.
      * </ul>
      *
-     * @return a future that completes on the apply thread when the entry is applied. Dependent actions must hand off long work.
+     * @return a future that completes on the apply thread when the entry is applied. Dependent
+     *     actions must hand off long work.
      */
     public CompletableFuture<ApplyResult> submit(Epoch epoch, ParsedEntry entry) {
         Store store;
@@ -156,11 +193,15 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Decodes and submits an entry. See {@link #submit(Epoch, ParsedEntry)}. */
-    public CompletableFuture<ApplyResult> submit(Epoch epoch, int type, int version, ByteBuffer payload) {
+    public CompletableFuture<ApplyResult> submit(
+            Epoch epoch, int type, int version, ByteBuffer payload) {
         return submit(epoch, EntryDecoder.parse(type, version, payload));
     }
 
-    /** Returns whether the request's write id is already known, in which case {@link #submit} would append nothing. */
+    /**
+     * Returns whether the request's write id is already known, in which case {@link #submit} would
+     * append nothing.
+     */
     public boolean isDuplicate(RequestId request) {
         return store().isDuplicate(WriteId.of(ByteString.copyFrom(request.writeId())));
     }
@@ -175,7 +216,10 @@ public final class Engine implements AutoCloseable {
         return replica.lastLsn();
     }
 
-    /** Returns whether a write that may have been accepted after the given LSN would still be deduplicated if it were retried now. */
+    /**
+     * Returns whether a write that may have been accepted after the given LSN would still be
+     * deduplicated if it were retried now.
+     */
     public boolean isWithinDeduplicationWindow(Lsn since) {
         return DeduplicationTable.covers(since, lastLsn());
     }
@@ -185,15 +229,26 @@ public final class Engine implements AutoCloseable {
         return replica.appliedLsn();
     }
 
-    /** Returns the largest order stamp clock ever applied, or 0 if none. A hybrid clock must stay ahead of it. */
+    /**
+     * Returns the largest order stamp clock ever applied, or 0 if none. A hybrid clock must stay
+     * ahead of it.
+     */
     public long largestStamp() {
         return replica.largestStamp();
     }
 
-    /** Returns the largest id of an existing collection, or 0 if there is none or the node is quarantined. */
+    /**
+     * Returns the largest id of an existing collection, or 0 if there is none or the node is
+     * quarantined.
+     */
     public long largestCollectionId() {
         Store store = replica.storeIfOpen();
-        return store == null ? 0 : store.dataset(VectorDataset.class).catalog().collections().stream().mapToLong(info -> info.id().value()).max().orElse(0);
+        return store == null
+                ? 0
+                : store.dataset(VectorDataset.class).catalog().collections().stream()
+                        .mapToLong(info -> info.id().value())
+                        .max()
+                        .orElse(0);
     }
 
     public Catalog catalog() {
@@ -203,13 +258,16 @@ public final class Engine implements AutoCloseable {
     /**
      * Returns the best hits for one query. Blocks.
      *
-     * @throws LynseException NotFound, InvalidArgument (dimension or filter), Overloaded, Unavailable (the collection has failed) or DeadlineExceeded (filter)
+     * @throws LynseException NotFound, InvalidArgument (dimension or filter), Overloaded,
+     *     Unavailable (the collection has failed) or DeadlineExceeded (filter)
      */
     public Hits search(CollectionId id, Query query) {
         return search(id, query, RequestMemory.unbounded(), distantDeadline());
     }
 
-    /** @param memory charged for the result */
+    /**
+     * @param memory charged for the result
+     */
     public Hits search(CollectionId id, Query query, RequestMemory memory, Deadline deadline) {
         return dataset().reads.search(id, query, memory, deadline);
     }
@@ -220,22 +278,38 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns one result per query, in order, all from the same view. Throws the same errors as {@link #search}. Blocks.
+     * Returns one result per query, in order, all from the same view. Throws the same errors as
+     * {@link #search}. Blocks.
      *
      * @param memory charged for the results
-     * @throws LynseException also DeadlineExceeded, and PayloadTooLarge or Overloaded if the results do not fit in memory. Except for fields, the size is checked before the search starts.
+     * @throws LynseException also DeadlineExceeded, and PayloadTooLarge or Overloaded if the
+     *     results do not fit in memory. Except for fields, the size is checked before the search
+     *     starts.
      */
-    public List<Hits> batchSearch(CollectionId id, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
+    public List<Hits> batchSearch(
+            CollectionId id,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
         return dataset().reads.batchSearch(id, queries, options, memory, deadline);
     }
 
     /**
      * Reads stored rows, skipping ids that do not exist. Blocks.
      *
-     * @throws LynseException NotFound, Unavailable, or PayloadTooLarge if the vectors would exceed 2 GiB
+     * @throws LynseException NotFound, Unavailable, or PayloadTooLarge if the vectors would exceed
+     *     2 GiB
      */
-    public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields) {
-        return read(id, selection, withVectors, withFields, RequestMemory.unbounded(), distantDeadline());
+    public Rows read(
+            CollectionId id, RowSelection selection, boolean withVectors, boolean withFields) {
+        return read(
+                id,
+                selection,
+                withVectors,
+                withFields,
+                RequestMemory.unbounded(),
+                distantDeadline());
     }
 
     private static Deadline distantDeadline() {
@@ -246,9 +320,16 @@ public final class Engine implements AutoCloseable {
      * Reads stored rows within memory and time limits. Blocks.
      *
      * @param memory the request's memory, in which the rows are allocated
-     * @throws LynseException NotFound, Unavailable, PayloadTooLarge or Overloaded if the rows do not fit, and InvalidArgument or DeadlineExceeded for a filter
+     * @throws LynseException NotFound, Unavailable, PayloadTooLarge or Overloaded if the rows do
+     *     not fit, and InvalidArgument or DeadlineExceeded for a filter
      */
-    public Rows read(CollectionId id, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, Deadline deadline) {
+    public Rows read(
+            CollectionId id,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            Deadline deadline) {
         return dataset().reads.read(id, selection, withVectors, withFields, memory, deadline);
     }
 
@@ -257,12 +338,18 @@ public final class Engine implements AutoCloseable {
         return dataset().reads.hasRow(id, row);
     }
 
-    /** Returns the collection's statistics. With {@code withFieldNames}, this reads every row. Blocks. */
+    /**
+     * Returns the collection's statistics. With {@code withFieldNames}, this reads every row.
+     * Blocks.
+     */
     public CollectionStats stats(CollectionId id, boolean withFieldNames) {
         return dataset().reads.stats(id, withFieldNames);
     }
 
-    /** Returns how much data the next exact search of the collection reads, and requests any missing quantization. Blocks. */
+    /**
+     * Returns how much data the next exact search of the collection reads, and requests any missing
+     * quantization. Blocks.
+     */
     public ScanCost scanCost(CollectionId id) {
         return dataset().reads.scanCost(id);
     }
@@ -279,7 +366,8 @@ public final class Engine implements AutoCloseable {
     /**
      * Waits asynchronously for the index that is requested as of the last applied entry.
      *
-     * @return a future that completes when the index is ready, its build has failed, or the collection is dropped. The state's phase gives the outcome.
+     * @return a future that completes when the index is ready, its build has failed, or the
+     *     collection is dropped. The state's phase gives the outcome.
      * @throws LynseException NotFound or Unavailable
      */
     public CompletableFuture<IndexState> indexBuilt(CollectionId id) {
@@ -295,7 +383,9 @@ public final class Engine implements AutoCloseable {
         return dataset().reads.indexFigures(id);
     }
 
-    /** Returns the node's graph build counts since startup, and the progress of the running build. */
+    /**
+     * Returns the node's graph build counts since startup, and the progress of the running build.
+     */
     public GraphBuildCounter.Counts indexBuilds() {
         return resources.graphBuilds.counts();
     }
@@ -306,7 +396,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Takes and pins a checkpoint, so that a plain copy of the directory is recoverable, and trims the log that it covers. Blocks.
+     * Takes and pins a checkpoint, so that a plain copy of the directory is recoverable, and trims
+     * the log that it covers. Blocks.
      *
      * @return the last LSN that the checkpoint covers
      */
@@ -314,7 +405,10 @@ public final class Engine implements AutoCloseable {
         return store().pinCheckpoint();
     }
 
-    /** Applies the submitted entries, takes a checkpoint and closes all files. Reads in progress keep their views until they finish. */
+    /**
+     * Applies the submitted entries, takes a checkpoint and closes all files. Reads in progress
+     * keep their views until they finish.
+     */
     @Override
     public void close() {
         try {

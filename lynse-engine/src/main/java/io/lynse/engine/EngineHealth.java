@@ -9,14 +9,19 @@ import io.lynse.storage.disk.DiskGuard;
 import io.lynse.storage.disk.DiskLevel;
 import io.lynse.storage.integrity.ScrubStats;
 import io.lynse.storage.log.RetainedRange;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method blocks, and all work in quarantine except {@link #disk} and {@link #retainedLog}. */
+/**
+ * The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method
+ * blocks, and all work in quarantine except {@link #disk} and {@link #retainedLog}.
+ */
 public final class EngineHealth {
 
     private final LocalReplica replica;
@@ -27,12 +32,18 @@ public final class EngineHealth {
         this.resources = resources;
     }
 
-    /** Returns why the node, or one of its collections, rejects writes until the process restarts. Returns null if there is no such failure. */
+    /**
+     * Returns why the node, or one of its collections, rejects writes until the process restarts.
+     * Returns null if there is no such failure.
+     */
     public @Nullable String fatalFailure() {
         return replica.writeFailure();
     }
 
-    /** Returns whether the JIT warm-up is running or waiting for idle CPU time. See {@link EngineSettings#warmUp}. */
+    /**
+     * Returns whether the JIT warm-up is running or waiting for idle CPU time. See {@link
+     * EngineSettings#warmUp}.
+     */
     public boolean isWarmingUp() {
         VectorDataset dataset = datasetIfOpen();
         return dataset != null && dataset.isWarmingUp();
@@ -59,7 +70,10 @@ public final class EngineHealth {
         return store != null && store.isLogStalled();
     }
 
-    /** Returns how long the log's current disk operation has been running, including any wait for free space, or zero if there is none. */
+    /**
+     * Returns how long the log's current disk operation has been running, including any wait for
+     * free space, or zero if there is none.
+     */
     public Duration currentIoDuration() {
         Store store = replica.storeIfOpen();
         return store == null ? Duration.ZERO : store.logWaitTime();
@@ -74,25 +88,42 @@ public final class EngineHealth {
         return replica.requireStore().retainedLog();
     }
 
-    /** Returns the collections whose checksums are still being verified, because they were too large to verify at startup. They serve requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. Corruption makes the collection unavailable. */
+    /**
+     * Returns the collections whose checksums are still being verified, because they were too large
+     * to verify at startup. They serve requests in the meantime. Rows returned with their vectors
+     * are verified against their hashes, but a search may miss a row whose vector is corrupt.
+     * Corruption makes the collection unavailable.
+     */
     public List<CollectionId> verifying() {
         VectorDataset dataset = datasetIfOpen();
         return dataset == null ? List.of() : dataset.collections.verifying();
     }
 
-    /** Returns the statistics of the background scrub. See {@link EngineSettings#scrubBytesPerSecond}. */
+    /**
+     * Returns the statistics of the background scrub. See {@link
+     * EngineSettings#scrubBytesPerSecond}.
+     */
     public ScrubStats scrubStats() {
         Store store = replica.storeIfOpen();
         return store == null ? ScrubStats.EMPTY : store.scrubProgress();
     }
 
-    /** Returns the reason for each collection that rejects reads and writes because its files are corrupt or have failed, sorted by name. This includes collections that are waiting for disk space. */
+    /**
+     * Returns the reason for each collection that rejects reads and writes because its files are
+     * corrupt or have failed, sorted by name. This includes collections that are waiting for disk
+     * space.
+     */
     public SortedMap<CollectionName, String> unavailableCollections() {
         VectorDataset dataset = datasetIfOpen();
-        return dataset == null ? new TreeMap<>(Comparator.comparing(CollectionName::toString)) : dataset.unavailableCollections();
+        return dataset == null
+                ? new TreeMap<>(Comparator.comparing(CollectionName::toString))
+                : dataset.unavailableCollections();
     }
 
-    /** Returns the unavailable collections that this node has lost permanently: those that are corrupt, or failed for a reason other than lack of disk space or memory. */
+    /**
+     * Returns the unavailable collections that this node has lost permanently: those that are
+     * corrupt, or failed for a reason other than lack of disk space or memory.
+     */
     public SortedMap<CollectionName, String> corruptCollections() {
         return replica.corruptCollections();
     }

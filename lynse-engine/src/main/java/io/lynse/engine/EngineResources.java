@@ -1,24 +1,27 @@
 package io.lynse.engine;
 
-import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.flush.FlushObserver;
+import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.search.ComputePool;
-import io.lynse.engine.search.Searcher;
 import io.lynse.engine.search.QuantizedVectorCache;
+import io.lynse.engine.search.Searcher;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskPool;
+
 import java.util.concurrent.Semaphore;
 
 /**
- * The thread pools and memory budgets that all engines of a process share. An engine owns only its log thread and its
- * apply thread; Lucene also starts a thread for each running merge. Closing an engine returns its share of the budgets
- * and leaves the pools running. Close the engines before the resources. Thread-safe.
+ * The thread pools and memory budgets that all engines of a process share. An engine owns only its
+ * log thread and its apply thread; Lucene also starts a thread for each running merge. Closing an
+ * engine returns its share of the budgets and leaves the pools running. Close the engines before
+ * the resources. Thread-safe.
  */
 public final class EngineResources implements AutoCloseable {
 
-    private static final int FLUSH_THREADS = 2; // so that one very large flush does not delay all others
+    // So that one very large flush does not delay all others.
+    private static final int FLUSH_THREADS = 2;
 
     final StorageResources storage;
     final FlushResources flushes;
@@ -28,13 +31,14 @@ public final class EngineResources implements AutoCloseable {
     final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
+
     /** Held by the engine that runs the warm-up. Compiled code serves the whole process. */
     final Semaphore warmUpPermit = new Semaphore(1);
 
     /**
-     * Creates resources with the process-wide limits of the settings: the memtable budget, the search threads and queue,
-     * the quantized vectors, the choice of kernels and the scrub rate. An engine that is opened with shared resources
-     * ignores these values in its own settings.
+     * Creates resources with the process-wide limits of the settings: the memtable budget, the
+     * search threads and queue, the quantized vectors, the choice of kernels and the scrub rate. An
+     * engine that is opened with shared resources ignores these values in its own settings.
      */
     public EngineResources(EngineSettings settings) {
         this(settings, FlushObserver.NONE);
@@ -42,10 +46,23 @@ public final class EngineResources implements AutoCloseable {
 
     EngineResources(EngineSettings settings, FlushObserver observer) {
         storage = new StorageResources(settings.scrubBytesPerSecond());
-        flushes = new FlushResources(settings.flushThresholds(), settings.memtableBytesMax(), FLUSH_THREADS, observer);
+        flushes =
+                new FlushResources(
+                        settings.flushThresholds(),
+                        settings.memtableBytesMax(),
+                        FLUSH_THREADS,
+                        observer);
         searchPool = new ComputePool(settings.searchThreads(), settings.searchQueueMax());
-        quantizedVectors = new QuantizedVectorCache(settings.kernels() ? settings.quantization() : settings.quantization().disabled());
-        searcher = new Searcher(searchPool, settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK, quantizedVectors);
+        quantizedVectors =
+                new QuantizedVectorCache(
+                        settings.kernels()
+                                ? settings.quantization()
+                                : settings.quantization().disabled());
+        searcher =
+                new Searcher(
+                        searchPool,
+                        settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK,
+                        quantizedVectors);
     }
 
     @Override

@@ -25,6 +25,9 @@ import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.resource.TaskGroup;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
@@ -32,7 +35,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The vector collections of one replica, as the state machine of its store. */
 final class VectorDataset implements Dataset {
@@ -50,14 +52,30 @@ final class VectorDataset implements Dataset {
     private final @Nullable Path warmUpFolder; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
 
-    VectorDataset(DataDirectory directory, CatalogImage catalog, EngineSettings settings, EngineResources resources, FlushObserver observer) {
+    VectorDataset(
+            DataDirectory directory,
+            CatalogImage catalog,
+            EngineSettings settings,
+            EngineResources resources,
+            FlushObserver observer) {
         this.resources = resources;
         flushes = new FlushScheduler(settings.flushThresholds(), resources.flushes, observer);
         indexing = new IndexScheduler(resources.graphBuilds, resources.mergeFollowUps.newGroup());
         verifications = resources.verifications.newGroup();
-        collections = new OpenCollections(directory.resolve(DirectoryLayout.COLLECTIONS), flushes, indexing, settings.verifyOnOpenBytes());
+        collections =
+                new OpenCollections(
+                        directory.resolve(DirectoryLayout.COLLECTIONS),
+                        flushes,
+                        indexing,
+                        settings.verifyOnOpenBytes());
         updates = new CollectionUpdates(collections, catalog);
-        reads = new CollectionReader(updates::catalog, collections, resources.searcher, resources.quantizedVectors, resources.searchPool);
+        reads =
+                new CollectionReader(
+                        updates::catalog,
+                        collections,
+                        resources.searcher,
+                        resources.quantizedVectors,
+                        resources.searchPool);
         warmUpFolder = settings.warmUp() ? directory.resolve(WARM_UP_FOLDER) : null;
     }
 
@@ -75,7 +93,12 @@ final class VectorDataset implements Dataset {
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
         if (warmUpFolder != null && resources.warmUpPermit.tryAcquire()) {
-            var started = new StartupWarmUp(warmUpFolder, IdleCpuDetector.ofThisMachine(), host.hasNewEntries(), resources.quantizedVectors::startWarmUp);
+            var started =
+                    new StartupWarmUp(
+                            warmUpFolder,
+                            IdleCpuDetector.ofThisMachine(),
+                            host.hasNewEntries(),
+                            resources.quantizedVectors::startWarmUp);
             warmUp = started;
             started.start();
         }
@@ -144,8 +167,10 @@ final class VectorDataset implements Dataset {
         return reasonsByName(collections::unavailableReason);
     }
 
-    private SortedMap<CollectionName, String> reasonsByName(Function<CollectionId, @Nullable String> reasonOf) {
-        var reasons = new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
+    private SortedMap<CollectionName, String> reasonsByName(
+            Function<CollectionId, @Nullable String> reasonOf) {
+        var reasons =
+                new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
         for (CollectionInfo info : catalog().collections()) {
             String reason = reasonOf.apply(info.id());
             if (reason != null) reasons.put(info.name(), reason);

@@ -14,6 +14,7 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -54,8 +55,10 @@ final class VectorFormat implements DatasetFormat {
     }
 
     @Override
-    public Dataset open(DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
-        var dataset = new VectorDataset(directory, (CatalogImage) catalog, settings, resources, observer);
+    public Dataset open(
+            DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed) {
+        var dataset =
+                new VectorDataset(directory, (CatalogImage) catalog, settings, resources, observer);
         try {
             dataset.openCollections(flushed);
             return dataset;
@@ -80,7 +83,13 @@ final class VectorFormat implements DatasetFormat {
     }
 
     @Override
-    public void verifyFolder(Path folder, DatasetCatalog catalog, CollectionId id, Lsn flushed, BooleanSupplier cancelled) throws IOException {
+    public void verifyFolder(
+            Path folder,
+            DatasetCatalog catalog,
+            CollectionId id,
+            Lsn flushed,
+            BooleanSupplier cancelled)
+            throws IOException {
         CollectionInfo info = catalog.describe(id).orElseThrow();
         Collection.check(folder, info.dimension(), info.elementType(), flushed, cancelled);
     }

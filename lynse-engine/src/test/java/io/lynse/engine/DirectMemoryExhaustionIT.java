@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.engine.crash.ChildJvm;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,20 +16,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** If direct memory runs out while a batch is applied, the batch is either fully present or fully absent after a restart. */
+/**
+ * If direct memory runs out while a batch is applied, the batch is either fully present or fully
+ * absent after a restart.
+ */
 class DirectMemoryExhaustionIT {
 
     private static final int ROWS = 100;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void checkpointContainsNoPartialEntry() throws IOException, InterruptedException {
-        Process child = ChildJvm.start(List.of("-XX:TieredStopAtLevel=1", "-XX:MaxDirectMemorySize=64m"), DirectMemoryExhaustionIT.class, 256, directory.toString());
+        Process child =
+                ChildJvm.start(
+                        List.of("-XX:TieredStopAtLevel=1", "-XX:MaxDirectMemorySize=64m"),
+                        DirectMemoryExhaustionIT.class,
+                        256,
+                        directory.toString());
         String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(child.waitFor()).as(output).isZero();
     }
@@ -48,7 +57,9 @@ class DirectMemoryExhaustionIT {
                 System.out.println(rejected.getMessage());
             }
             assertThat(engine.engine().health().unavailableCollections()).hasSize(1);
-            assertThat(engine.engine().health().corruptCollections()).as("collections reported as corrupt").isEmpty();
+            assertThat(engine.engine().health().corruptCollections())
+                    .as("collections reported as corrupt")
+                    .isEmpty();
             buffers.clear();
             System.gc(); // frees the direct buffers
         }

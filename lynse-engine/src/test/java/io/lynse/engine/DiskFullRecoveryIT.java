@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
@@ -22,6 +23,12 @@ import io.lynse.testkit.disk.DiskWatcher;
 import io.lynse.testkit.disk.WatchedFileSystem;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -31,19 +38,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Collections whose files hit a full disk have every acknowledged row once space is available again, and after a restart. */
+/**
+ * Collections whose files hit a full disk have every acknowledged row once space is available
+ * again, and after a restart.
+ */
 class DiskFullRecoveryIT {
 
     private static final long MIB = 1 << 20;
-    private static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
+    private static final LogSettings SMALL_SEGMENTS =
+            new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final AtomicReference<DiskWatcher> watcher = new AtomicReference<>(_ -> true);
     private volatile boolean full;
@@ -52,23 +58,36 @@ class DiskFullRecoveryIT {
 
     @BeforeEach
     void open() {
-        Path directory = WatchedFileSystem.path(temporary.resolve("node"), change -> {
-            boolean needsSpace = change instanceof Change.Create || change instanceof Change.Write;
-            if (full && needsSpace && change.path().toString().contains("/collections/")) throw new IOException("No space left on device");
-            return watcher.get().before(change);
-        });
-        DiskSpace disk = new DiskSpace() {
-            @Override
-            public long freeBytes() {
-                return full ? freeWhenFull : 100 * MIB;
-            }
+        Path directory =
+                WatchedFileSystem.path(
+                        temporary.resolve("node"),
+                        change -> {
+                            boolean needsSpace =
+                                    change instanceof Change.Create
+                                            || change instanceof Change.Write;
+                            if (full
+                                    && needsSpace
+                                    && change.path().toString().contains("/collections/")) {
+                                throw new IOException("No space left on device");
+                            }
+                            return watcher.get().before(change);
+                        });
+        DiskSpace disk =
+                new DiskSpace() {
+                    @Override
+                    public long freeBytes() {
+                        return full ? freeWhenFull : 100 * MIB;
+                    }
 
-            @Override
-            public long totalBytes() {
-                return 200 * MIB;
-            }
-        };
-        EngineSettings settings = EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)).withWatermarks(new Watermarks(50 * MIB, 10 * MIB));
+                    @Override
+                    public long totalBytes() {
+                        return 200 * MIB;
+                    }
+                };
+        EngineSettings settings =
+                EngineSettings.of(directory)
+                        .withCheckpointInterval(Duration.ofHours(1))
+                        .withWatermarks(new Watermarks(50 * MIB, 10 * MIB));
         engine = new TestEngine(settings, SMALL_SEGMENTS, FlushObserver.NONE, disk);
     }
 
@@ -91,15 +110,24 @@ class DiskFullRecoveryIT {
 
         var applying = new CountDownLatch(1);
         var committing = new CountDownLatch(1);
-        watcher.set(change -> {
-            boolean create = change instanceof Change.Create;
-            if (create && change.path().toString().contains("/collections/" + first + "/pending_segments")) committing.countDown();
-            if (create && change.path().toString().contains("/collections/" + second + "/_") && applying.getCount() > 0) {
-                applying.countDown();
-                assertNotReleasedWithin(committing, Duration.ofSeconds(2)); // expected to time out
-            }
-            return true;
-        });
+        watcher.set(
+                change -> {
+                    boolean create = change instanceof Change.Create;
+                    if (create
+                            && change.path()
+                                    .toString()
+                                    .contains("/collections/" + first + "/pending_segments")) {
+                        committing.countDown();
+                    }
+                    if (create
+                            && change.path().toString().contains("/collections/" + second + "/_")
+                            && applying.getCount() > 0) {
+                        applying.countDown();
+                        assertNotReleasedWithin(
+                                committing, Duration.ofSeconds(2)); // expected to time out
+                    }
+                    return true;
+                });
         full = false;
         assertThat(applying.await(60, TimeUnit.SECONDS)).isTrue();
         CompletableFuture.supplyAsync(engine.engine()::checkpoint).join();
@@ -114,18 +142,27 @@ class DiskFullRecoveryIT {
     void recoveryDoesNotApplyDuplicatesTwice() {
         CollectionId healthy = engine.create("sound");
         CollectionId affected = engine.create("hit");
-        WriteRows rows = engine.entry(healthy, new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1}), null, FieldBlock.NONE));
+        WriteRows rows =
+                engine.entry(
+                        healthy,
+                        new RowBatch(
+                                WriteKind.ADD, Vectors.of(new float[] {1}), null, FieldBlock.NONE));
         engine.apply(EntryType.WRITE_ROWS, rows);
         appendDuplicate(rows);
         engine.engine().checkpoint();
         engine.bulkAdd(affected, new float[] {1});
         fillDisk(affected);
         full = false;
-        await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> assertRowCount(affected, 1));
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(() -> assertRowCount(affected, 1));
         assertRowCount(healthy, 1);
     }
 
-    /** Simulates an exceeded quota: the disk reports free space, and the log is retained for an absent follower. */
+    /**
+     * Simulates an exceeded quota: the disk reports free space, and the log is retained for an
+     * absent follower.
+     */
     @Test
     void recoveryToleratesCorruptionInUnneededLogSegment() throws IOException {
         freeWhenFull = 100 * MIB;
@@ -138,7 +175,9 @@ class DiskFullRecoveryIT {
         fillDisk(affected);
         corruptOldestLogSegment();
         full = false;
-        await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> assertRowCount(affected, 301));
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(() -> assertRowCount(affected, 301));
         engine.reopen();
         assertRowCount(affected, 301);
         assertRowCount(idle, 0);
@@ -149,7 +188,11 @@ class DiskFullRecoveryIT {
         full = true;
         engine.engine().checkpoint();
         assertThat(engine.engine().health().unavailableCollections()).hasSize(affected.length);
-        await().until(() -> freeWhenFull > MIB || engine.engine().health().disk().level() == DiskLevel.FULL);
+        await().until(
+                        () ->
+                                freeWhenFull > MIB
+                                        || engine.engine().health().disk().level()
+                                                == DiskLevel.FULL);
     }
 
     private void assertRowCount(CollectionId id, long rows) {
@@ -160,13 +203,24 @@ class DiskFullRecoveryIT {
     private void appendDuplicate(WriteRows rows) {
         Lsn lsn = engine.engine().lastLsn().next();
         ByteString bytes = rows.toByteString();
-        engine.engine().log().append(lsn, TestEngine.EPOCH, EntryType.WRITE_ROWS_VALUE, 1, bytes.asReadOnlyByteBuffer());
+        engine.engine()
+                .log()
+                .append(
+                        lsn,
+                        TestEngine.EPOCH,
+                        EntryType.WRITE_ROWS_VALUE,
+                        1,
+                        bytes.asReadOnlyByteBuffer());
         await().until(() -> engine.engine().appliedLsn().equals(lsn));
     }
 
     private void corruptOldestLogSegment() throws IOException {
         try (var files = Files.list(temporary.resolve("node/log"))) {
-            Path oldest = files.filter(file -> file.getFileName().toString().matches("\\d+.*")).sorted().findFirst().orElseThrow();
+            Path oldest =
+                    files.filter(file -> file.getFileName().toString().matches("\\d+.*"))
+                            .sorted()
+                            .findFirst()
+                            .orElseThrow();
             try (var file = new RandomAccessFile(oldest.toFile(), "rw")) {
                 file.seek(file.length() / 2);
                 file.write(new byte[1024]);
@@ -176,7 +230,9 @@ class DiskFullRecoveryIT {
 
     private static void assertNotReleasedWithin(CountDownLatch latch, Duration timeout) {
         try {
-            assertThat(latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS)).as("a partially replayed state must not be committed").isFalse();
+            assertThat(latch.await(timeout.toMillis(), TimeUnit.MILLISECONDS))
+                    .as("a partially replayed state must not be committed")
+                    .isFalse();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

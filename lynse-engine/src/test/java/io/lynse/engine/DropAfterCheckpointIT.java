@@ -13,12 +13,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.storage.checkpoint.PinnedCheckpoint;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.wire.v1.CreateCollection;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
+
 import org.apache.lucene.util.IOUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,16 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A drop deletes the collection's files while a checkpoint is pinned, and the checkpoint stays valid for the other collections. */
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A drop deletes the collection's files while a checkpoint is pinned, and the checkpoint stays
+ * valid for the other collections.
+ */
 class DropAfterCheckpointIT {
 
     private static final float[] X = {1, 0};
 
-    @TempDir
-    Path node;
+    @TempDir Path node;
 
-    @TempDir
-    Path copy;
+    @TempDir Path copy;
 
     private TestEngine engine;
     private CollectionId kept;
@@ -47,7 +50,11 @@ class DropAfterCheckpointIT {
         engine = new TestEngine(EngineSettings.of(node).withCheckpointInterval(Duration.ofDays(1)));
         kept = engine.create("kept");
         engine.createDatabase("other");
-        dropped = engine.create(CreateCollection.newBuilder().setDatabase("other").setCollection("dropped"));
+        dropped =
+                engine.create(
+                        CreateCollection.newBuilder()
+                                .setDatabase("other")
+                                .setCollection("dropped"));
         engine.bulkAdd(kept, X);
         engine.bulkAdd(dropped, X);
         engine.engine().checkpoint();
@@ -64,14 +71,19 @@ class DropAfterCheckpointIT {
     @ValueSource(booleans = {false, true})
     void dropDeletesFilesAndLaterBackupOpens(boolean wholeDatabase) throws IOException {
         byte[] pinned = Files.readAllBytes(node.resolve(PinnedCheckpoint.FILE));
-        if (wholeDatabase) engine.dropDatabase("other");
-        else engine.drop(dropped);
+        if (wholeDatabase) {
+            engine.dropDatabase("other");
+        } else {
+            engine.drop(dropped);
+        }
         await().until(() -> Files.notExists(collectionDirectory(node)));
         assertThat(node.resolve(PinnedCheckpoint.FILE)).hasBinaryContent(pinned);
 
         LiveCopy.of(node, copy);
         try (var copied = new TestEngine(copy)) {
-            assertThat(copied.engine().catalog().collections()).extracting(CollectionInfo::id).containsExactly(kept);
+            assertThat(copied.engine().catalog().collections())
+                    .extracting(CollectionInfo::id)
+                    .containsExactly(kept);
             assertThat(ids(copied, kept)).isEqualTo(Ids.of(0, 1));
         }
     }
@@ -83,7 +95,10 @@ class DropAfterCheckpointIT {
         assertOnlyTheDroppedCollectionIsUnavailable();
     }
 
-    /** Such a Lucene commit covers entries that the copied log lacks, so the collection would skip the next writes. */
+    /**
+     * Such a Lucene commit covers entries that the copied log lacks, so the collection would skip
+     * the next writes.
+     */
     @Test
     void aCommitAheadOfTheCopiedLogIsNotServed() throws IOException {
         LiveCopy.of(node, copy);
@@ -92,18 +107,26 @@ class DropAfterCheckpointIT {
         engine.engine().checkpoint();
         IOUtils.rm(collectionDirectory(copy));
         LiveCopy.of(collectionDirectory(node), collectionDirectory(copy));
-        assertThat(commits(collectionDirectory(copy))).isNotEmpty().doesNotContainAnyElementsOf(pinnedCommits);
+        assertThat(commits(collectionDirectory(copy)))
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(pinnedCommits);
         assertOnlyTheDroppedCollectionIsUnavailable();
     }
 
     private void assertOnlyTheDroppedCollectionIsUnavailable() {
         try (var copied = new TestEngine(copy)) {
             assertThat(ids(copied, kept)).isEqualTo(Ids.of(0, 1));
-            assertThatThrownBy(() -> ids(copied, dropped)).isInstanceOfSatisfying(LynseException.class,
-                    failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
+            assertThatThrownBy(() -> ids(copied, dropped))
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            failed ->
+                                    assertThat(failed.error())
+                                            .isInstanceOf(LynseError.Unavailable.class));
             copied.drop(dropped);
             copied.reopen();
-            assertThat(copied.engine().catalog().collections()).extracting(CollectionInfo::id).containsExactly(kept);
+            assertThat(copied.engine().catalog().collections())
+                    .extracting(CollectionInfo::id)
+                    .containsExactly(kept);
         }
     }
 
@@ -113,7 +136,8 @@ class DropAfterCheckpointIT {
 
     private static List<Path> commits(Path collectionDirectory) throws IOException {
         try (Stream<Path> files = Files.list(collectionDirectory)) {
-            return files.filter(file -> file.getFileName().toString().startsWith("segments_")).toList();
+            return files.filter(file -> file.getFileName().toString().startsWith("segments_"))
+                    .toList();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Vectors;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,7 +16,8 @@ import java.util.stream.IntStream;
 /**
  * Real 384-dimensional unit embeddings, with queries that are not part of the base set.
  *
- * @param groundTruth for each query, the 100 nearest rows by inner product, best first, with ties ordered by row
+ * @param groundTruth for each query, the 100 nearest rows by inner product, best first, with ties
+ *     ordered by row
  */
 record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
 
@@ -30,7 +32,10 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
         return read(SAMPLE);
     }
 
-    /** Returns the full set of 61,436 rows. It is not in the repository, and the test is skipped if it is missing. */
+    /**
+     * Returns the full set of 61,436 rows. It is not in the repository, and the test is skipped if
+     * it is missing.
+     */
     static EmbeddingSet full() throws IOException {
         assumeTrue(Files.isDirectory(FULL), "the full data set is not on this machine");
         return read(FULL);
@@ -38,7 +43,9 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
 
     private static EmbeddingSet read(Path directory) throws IOException {
         Vectors queries = readFloat16(directory.resolve("queries.f16"));
-        ByteBuffer ids = ByteBuffer.wrap(Files.readAllBytes(directory.resolve("queries.gt100.i32"))).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer ids =
+                ByteBuffer.wrap(Files.readAllBytes(directory.resolve("queries.gt100.i32")))
+                        .order(ByteOrder.LITTLE_ENDIAN);
         var groundTruth = new int[queries.count()][GROUND_TRUTH_K];
         for (int[] nearest : groundTruth) {
             for (int i = 0; i < GROUND_TRUTH_K; i++) nearest[i] = ids.getInt();
@@ -49,18 +56,26 @@ record EmbeddingSet(Vectors base, Vectors queries, int[][] groundTruth) {
     private static Vectors readFloat16(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         ByteBuffer data = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-        return new Vectors(bytes.length / Short.BYTES / DIMENSION, DIMENSION, ElementType.FLOAT16, data);
+        return new Vectors(
+                bytes.length / Short.BYTES / DIMENSION, DIMENSION, ElementType.FLOAT16, data);
     }
 
     /** Returns the base rows from {@code from} (inclusive) to {@code to} (exclusive). */
     Vectors rows(int from, int to) {
-        return new Vectors(to - from, DIMENSION, ElementType.FLOAT16, base.data().slice(from * base.rowBytes(), (to - from) * base.rowBytes()));
+        return new Vectors(
+                to - from,
+                DIMENSION,
+                ElementType.FLOAT16,
+                base.data().slice(from * base.rowBytes(), (to - from) * base.rowBytes()));
     }
 
     /** Counts the top k found ids that are among the top k expected ids. */
     static long overlap(Ids found, Ids expected, int k) {
         return IntStream.range(0, Math.min(k, found.size()))
-                .filter(i -> IntStream.range(0, k).anyMatch(j -> found.intAt(i) == expected.intAt(j)))
+                .filter(
+                        i ->
+                                IntStream.range(0, k)
+                                        .anyMatch(j -> found.intAt(i) == expected.intAt(j)))
                 .count();
     }
 

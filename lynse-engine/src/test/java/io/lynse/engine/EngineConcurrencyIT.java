@@ -15,6 +15,10 @@ import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs concurrent clients while flushes, merges and checkpoints are in progress. */
 class EngineConcurrencyIT {
@@ -34,18 +36,23 @@ class EngineConcurrencyIT {
     private static final int ROWS = 60;
     private static final int DIMENSION = 8;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void everyAcknowledgedWriteIsSeenByTheNextSearch() throws Exception {
-        var settings = EngineSettings.of(directory).withFlushRows(7).withCheckpointInterval(Duration.ofMillis(20));
-        try (var engine = new TestEngine(settings); var clients = Executors.newCachedThreadPool()) {
+        var settings =
+                EngineSettings.of(directory)
+                        .withFlushRows(7)
+                        .withCheckpointInterval(Duration.ofMillis(20));
+        try (var engine = new TestEngine(settings);
+                var clients = Executors.newCachedThreadPool()) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             engine.setIndex(id, "FLAT-L2", false);
             var writing = new AtomicBoolean(true);
-            List<Future<Integer>> readers = List.of(
-                    clients.submit(() -> readUntilDone(engine, id, writing)), clients.submit(() -> readUntilDone(engine, id, writing)));
+            List<Future<Integer>> readers =
+                    List.of(
+                            clients.submit(() -> readUntilDone(engine, id, writing)),
+                            clients.submit(() -> readUntilDone(engine, id, writing)));
             List<Callable<Integer>> writers = new ArrayList<>();
             for (int writer = 0; writer < WRITERS; writer++) {
                 int number = writer;
@@ -88,8 +95,12 @@ class EngineConcurrencyIT {
             int listed = engine.engine().read(id, new RowSelection.Tail(1000), true, true).size();
             assertThat(listed).isGreaterThanOrEqualTo((int) rows);
             rows = listed;
-            Hits hits = engine.engine().search(id, new Query(vector(0, 0), new Query.Options(5, true, 0)));
-            for (int i = 1; i < hits.size(); i++) assertThat(hits.scores()[i]).isGreaterThanOrEqualTo(hits.scores()[i - 1]);
+            Hits hits =
+                    engine.engine()
+                            .search(id, new Query(vector(0, 0), new Query.Options(5, true, 0)));
+            for (int i = 1; i < hits.size(); i++) {
+                assertThat(hits.scores()[i]).isGreaterThanOrEqualTo(hits.scores()[i - 1]);
+            }
             reads++;
         }
         return reads;
@@ -97,13 +108,15 @@ class EngineConcurrencyIT {
 
     @Test
     void dropDoesNotDisturbConcurrentReads() throws Exception {
-        try (var engine = new TestEngine(directory); var clients = Executors.newCachedThreadPool()) {
+        try (var engine = new TestEngine(directory);
+                var clients = Executors.newCachedThreadPool()) {
             for (int round = 0; round < 10; round++) {
                 CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
                 engine.bulkAdd(id, vector(1, 1), vector(2, 2));
                 Future<String> reader = clients.submit(() -> readUntilGone(engine, id));
                 engine.drop(id);
-                assertThat(reader.get()).isIn("Collection not found: " + id, "the collection is closed");
+                assertThat(reader.get())
+                        .isIn("Collection not found: " + id, "the collection is closed");
             }
         }
     }
@@ -111,7 +124,15 @@ class EngineConcurrencyIT {
     private static String readUntilGone(TestEngine engine, CollectionId id) {
         while (true) {
             try {
-                assertThat(engine.engine().search(id, new Query(vector(1, 1), new Query.Options(5, true, 0))).size()).isEqualTo(2);
+                assertThat(
+                                engine.engine()
+                                        .search(
+                                                id,
+                                                new Query(
+                                                        vector(1, 1),
+                                                        new Query.Options(5, true, 0)))
+                                        .size())
+                        .isEqualTo(2);
             } catch (LynseException gone) {
                 return gone.error().message();
             }
@@ -121,7 +142,8 @@ class EngineConcurrencyIT {
     @Test
     void rejectsSearchesBeyondQueueCapacity() throws Exception {
         var settings = EngineSettings.of(directory).withSearchThreads(1, 1);
-        try (var engine = new TestEngine(settings); var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var engine = new TestEngine(settings);
+                var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             var rows = new float[5000][];
             for (int row = 0; row < rows.length; row++) rows[row] = vector(row, row);
@@ -129,7 +151,12 @@ class EngineConcurrencyIT {
             List<Callable<Boolean>> searches = new ArrayList<>();
             // Return all rows, so that running a search takes much longer than submitting one.
             var all = new Query.Options(5000, true, 0);
-            for (int i = 0; i < 40; i++) searches.add(() -> engine.engine().search(id, new Query(vector(1, 2), all)).size() == 5000);
+            for (int i = 0; i < 40; i++) {
+                searches.add(
+                        () ->
+                                engine.engine().search(id, new Query(vector(1, 2), all)).size()
+                                        == 5000);
+            }
             int succeeded = 0;
             int rejected = 0;
             for (Future<Boolean> search : clients.invokeAll(searches)) {
@@ -137,14 +164,19 @@ class EngineConcurrencyIT {
                     assertThat(search.get()).isTrue();
                     succeeded++;
                 } catch (ExecutionException failed) {
-                    assertThat(failed.getCause()).isInstanceOfSatisfying(LynseException.class,
-                            thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.Overloaded.class));
+                    assertThat(failed.getCause())
+                            .isInstanceOfSatisfying(
+                                    LynseException.class,
+                                    thrown ->
+                                            assertThat(thrown.error())
+                                                    .isInstanceOf(LynseError.Overloaded.class));
                     rejected++;
                 }
             }
             assertThat(succeeded).isPositive();
             assertThat(rejected).isPositive();
-            assertThat(engine.engine().search(id, new Query(vector(1, 2), all)).size()).isEqualTo(5000);
+            assertThat(engine.engine().search(id, new Query(vector(1, 2), all)).size())
+                    .isEqualTo(5000);
         }
     }
 
@@ -156,12 +188,29 @@ class EngineConcurrencyIT {
             var rows = new float[50][];
             for (int row = 0; row < rows.length; row++) rows[row] = vector(row, row);
             engine.bulkAdd(id, rows);
-            List<Hits> results = engine.engine().batchSearch(id, Vectors.of(rows), new Query.Options(1, false, 0));
-            for (int row = 0; row < rows.length; row++) assertThat(results.get(row).ids()).isEqualTo(Ids.of(row));
-            assertThatThrownBy(() -> engine.engine().batchSearch(id, Vectors.of(new float[3]), new Query.Options(1, false, 0)))
+            List<Hits> results =
+                    engine.engine()
+                            .batchSearch(id, Vectors.of(rows), new Query.Options(1, false, 0));
+            for (int row = 0; row < rows.length; row++) {
+                assertThat(results.get(row).ids()).isEqualTo(Ids.of(row));
+            }
+            assertThatThrownBy(
+                            () ->
+                                    engine.engine()
+                                            .batchSearch(
+                                                    id,
+                                                    Vectors.of(new float[3]),
+                                                    new Query.Options(1, false, 0)))
                     .hasMessage("Dimension mismatch: expected 8, got 3");
-            assertThatThrownBy(() -> engine.engine().batchSearch(
-                            id, Vectors.of(rows), new Query.Options(1, false, 0), RequestMemory.unbounded(), Deadline.after(Duration.ZERO)))
+            assertThatThrownBy(
+                            () ->
+                                    engine.engine()
+                                            .batchSearch(
+                                                    id,
+                                                    Vectors.of(rows),
+                                                    new Query.Options(1, false, 0),
+                                                    RequestMemory.unbounded(),
+                                                    Deadline.after(Duration.ZERO)))
                     .hasMessageContaining("0 of 50 queries completed before the deadline");
         }
     }

@@ -28,6 +28,12 @@ import io.lynse.model.index.Metric;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,33 +51,39 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs random operations on an engine and on a reference model, with restarts, checkpoints and copies of the live directory in between. Every few steps, everything readable is compared. Flushes run in the background, and occasionally one is paused between two phases for several steps.
+ * Runs random operations on an engine and on a reference model, with restarts, checkpoints and
+ * copies of the live directory in between. Every few steps, everything readable is compared.
+ * Flushes run in the background, and occasionally one is paused between two phases for several
+ * steps.
  *
- * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code
+ * -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
  */
 class EngineModelPropertyTest {
 
     /** Filters over {@link RandomRows#fields}, each with an equivalent predicate. */
-    private static final Map<String, Predicate<Map<String, @Nullable Object>>> CONDITIONS = Map.of(
-            "n > 0", fields -> fields.get("n") instanceof Long n && n > 0,
-            "n IS NULL", fields -> !fields.containsKey("n"),
-            "NOT n > 0 OR list CONTAINS 'x'", fields -> fields.get("n") instanceof Long n && n <= 0 || fields.containsKey("list"),
-            "\"text\" LIKE 'é-%' AND list CONTAINS 1", fields -> String.valueOf(fields.get("text")).startsWith("é-"),
-            "f1 IS NOT NULL", fields -> fields.containsKey("f1"),
-            "1 = 1", _ -> true,
-            "nope = 1", _ -> false);
+    private static final Map<String, Predicate<Map<String, @Nullable Object>>> CONDITIONS =
+            Map.of(
+                    "n > 0", fields -> fields.get("n") instanceof Long n && n > 0,
+                    "n IS NULL", fields -> !fields.containsKey("n"),
+                    "NOT n > 0 OR list CONTAINS 'x'",
+                            fields ->
+                                    fields.get("n") instanceof Long n && n <= 0
+                                            || fields.containsKey("list"),
+                    "\"text\" LIKE 'é-%' AND list CONTAINS 1",
+                            fields -> String.valueOf(fields.get("text")).startsWith("é-"),
+                    "f1 IS NOT NULL", fields -> fields.containsKey("f1"),
+                    "1 = 1", _ -> true,
+                    "nope = 1", _ -> false);
 
     private static final int STEPS = 200;
-    private static final String[] MODES = {"FLAT-IP", "FLAT-L2", "FLAT-COS", "FLAT-L1", "FLAT-JACCARD", "HNSW-L2", "IVF-COS"};
+    private static final String[] MODES = {
+        "FLAT-IP", "FLAT-L2", "FLAT-COS", "FLAT-L1", "FLAT-JACCARD", "HNSW-L2", "IVF-COS"
+    };
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final NaiveCollection model = new NaiveCollection();
     private Random random = new Random(0);
@@ -85,7 +97,9 @@ class EngineModelPropertyTest {
 
     static LongStream seeds() {
         Long given = Long.getLong("lynse.seed");
-        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 4));
+        return given != null
+                ? LongStream.of(given)
+                : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 4));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -94,15 +108,28 @@ class EngineModelPropertyTest {
         random = new Random(seed);
         dimension = 1 + random.nextInt(40);
         float16 = seed % 2 == 0;
-        // Quantize even the smallest segments. Results must not depend on whether the quantized vectors are ready.
+        // Quantize even the smallest segments. Results must not depend on whether the quantized
+        // vectors are ready.
         var quantization = new QuantizationSettings(1, random.nextInt(2) << 20, Duration.ZERO);
-        var flushThresholds = new FlushThresholds(1 + random.nextInt(60), 1 << 20, 1 + random.nextInt(5_000), Duration.ofHours(1));
-        var settings = EngineSettings.of(temporary.resolve("node"))
-                .withFlushThresholds(flushThresholds, random.nextInt(3) == 0 ? 3_000 : 64 << 20) // some batches exceed the whole memtable budget
-                .withCheckpointInterval(Duration.ofHours(1))
-                .withQuantization(quantization);
+        var flushThresholds =
+                new FlushThresholds(
+                        1 + random.nextInt(60),
+                        1 << 20,
+                        1 + random.nextInt(5_000),
+                        Duration.ofHours(1));
+        var settings =
+                EngineSettings.of(temporary.resolve("node"))
+                        // Some batches exceed the whole memtable budget.
+                        .withFlushThresholds(
+                                flushThresholds, random.nextInt(3) == 0 ? 3_000 : 64 << 20)
+                        .withCheckpointInterval(Duration.ofHours(1))
+                        .withQuantization(quantization);
         try (var engine = new TestEngine(settings, gate)) {
-            CollectionId id = engine.create("c", random.nextBoolean() ? dimension : 0, float16 ? ElementType.FLOAT16 : ElementType.FLOAT32);
+            CollectionId id =
+                    engine.create(
+                            "c",
+                            random.nextBoolean() ? dimension : 0,
+                            float16 ? ElementType.FLOAT16 : ElementType.FLOAT32);
             for (int step = 0; step < STEPS; step++) {
                 step(engine, id);
                 if (random.nextInt(4) == 0) compare(engine.engine(), id);
@@ -120,17 +147,26 @@ class EngineModelPropertyTest {
             case 5, 6, 7, 8 -> write(engine, id, WriteKind.UPSERT, distinctIds(false));
             case 9, 10 -> write(engine, id, WriteKind.ADD, null);
             case 11 -> {
-                if (random.nextBoolean()) addExistingId(engine, id);
-                else retryEarlierWrite(engine);
+                if (random.nextBoolean()) {
+                    addExistingId(engine, id);
+                } else {
+                    retryEarlierWrite(engine);
+                }
             }
             case 12, 13, 14 -> mark(engine, id, true);
             case 15, 16 -> mark(engine, id, false);
             case 17 -> {
-                if (random.nextInt(3) == 0) assertThat(engine.compact(id)).isEqualTo(model.compact());
+                if (random.nextInt(3) == 0) {
+                    assertThat(engine.compact(id)).isEqualTo(model.compact());
+                }
             }
             case 18 -> {
                 if (model.rows.isEmpty()) return;
-                IndexMode mode = random.nextInt(5) == 0 ? null : IndexMode.parse(MODES[random.nextInt(MODES.length)]).orElseThrow();
+                IndexMode mode =
+                        random.nextInt(5) == 0
+                                ? null
+                                : IndexMode.parse(MODES[random.nextInt(MODES.length)])
+                                        .orElseThrow();
                 engine.setIndex(id, mode);
                 metric = mode == null ? Metric.IP : mode.metric();
             }
@@ -147,15 +183,22 @@ class EngineModelPropertyTest {
         }
     }
 
-    /** Pauses a flush. The following steps run concurrently with it until one of them needs it to finish. */
+    /**
+     * Pauses a flush. The following steps run concurrently with it until one of them needs it to
+     * finish.
+     */
     private void pauseFlush(TestEngine engine, CollectionId id) {
         if (gate.isHolding()) return;
         FlushPhase phase = FlushPhase.values()[random.nextInt(FlushPhase.values().length)];
-        gate.hold(phase, () -> write(engine, id, WriteKind.UPSERT, List.of(RowId.of(random.nextInt(400)))), () -> engine.engine().requestFlush(id));
+        gate.hold(
+                phase,
+                () -> write(engine, id, WriteKind.UPSERT, List.of(RowId.of(random.nextInt(400)))),
+                () -> engine.engine().requestFlush(id));
         compare(engine.engine(), id);
     }
 
-    private void write(TestEngine engine, CollectionId id, WriteKind kind, @Nullable List<RowId> ids) {
+    private void write(
+            TestEngine engine, CollectionId id, WriteKind kind, @Nullable List<RowId> ids) {
         int count = ids == null ? 1 + random.nextInt(20) : ids.size();
         if (count == 0) return;
         var vectors = new float[count][];
@@ -169,19 +212,36 @@ class EngineModelPropertyTest {
         Ids given = ids == null ? null : Ids.of(ids);
         boolean sentAsFloat16 = random.nextInt(4) == 0;
         Vectors sentVectors = sentAsFloat16 ? RandomRows.toFloat16(vectors) : Vectors.of(vectors);
-        var batch = random.nextBoolean()
-                ? new RowBatch(kind, sentVectors, given, block)
-                : new RowBatch(kind, sentVectors, given, block, random.ints(count, 0, 1000).toArray());
+        var batch =
+                random.nextBoolean()
+                        ? new RowBatch(kind, sentVectors, given, block)
+                        : new RowBatch(
+                                kind,
+                                sentVectors,
+                                given,
+                                block,
+                                random.ints(count, 0, 1000).toArray());
         WriteRows entry = engine.entry(id, batch);
         var written = (ApplyResult.RowsWritten) engine.apply(EntryType.WRITE_ROWS, entry);
         sent.add(entry);
         results.add(written);
-        List<RowId> expected = ids != null ? ids : LongStream.rangeClosed(1, count).mapToObj(i -> RowId.of(model.maxId() + i)).toList();
+        List<RowId> expected =
+                ids != null
+                        ? ids
+                        : LongStream.rangeClosed(1, count)
+                                .mapToObj(i -> RowId.of(model.maxId() + i))
+                                .toList();
         assertThat(written.ids().toList()).isEqualTo(expected);
         for (int row = 0; row < count; row++) {
             float[] stored = vectors[row].clone();
-            for (int i = 0; (float16 || sentAsFloat16) && i < stored.length; i++) stored[i] = Float.float16ToFloat(Float.floatToFloat16(stored[i]));
-            model.upsert(expected.get(row), stored, fields.get(row), new OrderStamp(entry.getStamps().getClock(), batch.position(row)));
+            for (int i = 0; (float16 || sentAsFloat16) && i < stored.length; i++) {
+                stored[i] = Float.float16ToFloat(Float.floatToFloat16(stored[i]));
+            }
+            model.upsert(
+                    expected.get(row),
+                    stored,
+                    fields.get(row),
+                    new OrderStamp(entry.getStamps().getClock(), batch.position(row)));
         }
     }
 
@@ -190,11 +250,21 @@ class EngineModelPropertyTest {
         if (sent.isEmpty()) return;
         int which = random.nextInt(sent.size());
         Lsn before = engine.engine().lastLsn();
-        assertThat(engine.apply(EntryType.WRITE_ROWS, sent.get(which))).isEqualTo(results.get(which));
+        assertThat(engine.apply(EntryType.WRITE_ROWS, sent.get(which)))
+                .isEqualTo(results.get(which));
         assertThat(engine.engine().lastLsn()).isEqualTo(before);
         // Append the duplicate directly, as it could arrive from another member's log.
-        engine.engine().log().append(before.next(), TestEngine.EPOCH, EntryType.WRITE_ROWS_VALUE, 1, sent.get(which).toByteString().asReadOnlyByteBuffer());
-        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> engine.engine().appliedLsn().equals(before.next()));
+        engine.engine()
+                .log()
+                .append(
+                        before.next(),
+                        TestEngine.EPOCH,
+                        EntryType.WRITE_ROWS_VALUE,
+                        1,
+                        sent.get(which).toByteString().asReadOnlyByteBuffer());
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> engine.engine().appliedLsn().equals(before.next()));
     }
 
     private void addExistingId(TestEngine engine, CollectionId id) {
@@ -241,16 +311,27 @@ class EngineModelPropertyTest {
 
         List<NaiveCollection.Row> ordered = model.inOrder();
         int n = random.nextInt(ordered.size() + 3);
-        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Head(n), true, true), ordered.subList(0, Math.min(n, ordered.size())));
-        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Tail(n), true, true), ordered.subList(Math.max(0, ordered.size() - n), ordered.size()));
-        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Deleted(), true, true), model.deleted());
+        ModelAssertions.assertMatches(
+                engine.read(id, new RowSelection.Head(n), true, true),
+                ordered.subList(0, Math.min(n, ordered.size())));
+        ModelAssertions.assertMatches(
+                engine.read(id, new RowSelection.Tail(n), true, true),
+                ordered.subList(Math.max(0, ordered.size() - n), ordered.size()));
+        ModelAssertions.assertMatches(
+                engine.read(id, new RowSelection.Deleted(), true, true), model.deleted());
 
         List<RowId> requested = distinctIds(false);
         for (int i = 0; i < 60 && !ordered.isEmpty(); i++) requested.add(anyStored());
         requested = requested.stream().distinct().toList();
-        ModelAssertions.assertMatches(engine.read(id, new RowSelection.ById(Ids.of(requested)), true, true), found(requested));
-        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.ById(Ids.of(requested)), false, false), found(requested));
-        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.Head(n), false, false), ordered.subList(0, Math.min(n, ordered.size())));
+        ModelAssertions.assertMatches(
+                engine.read(id, new RowSelection.ById(Ids.of(requested)), true, true),
+                found(requested));
+        ModelAssertions.assertIdsAndStampsMatch(
+                engine.read(id, new RowSelection.ById(Ids.of(requested)), false, false),
+                found(requested));
+        ModelAssertions.assertIdsAndStampsMatch(
+                engine.read(id, new RowSelection.Head(n), false, false),
+                ordered.subList(0, Math.min(n, ordered.size())));
         for (RowId row : requested) assertThat(engine.hasRow(id, row)).isEqualTo(model.has(row));
         if (dimension > 0 && !model.rows.isEmpty()) compareSearch(engine, id);
         compareFiltered(engine, id);
@@ -262,32 +343,52 @@ class EngineModelPropertyTest {
     }
 
     private void compareSearch(Engine engine, CollectionId id) {
-        var queries = Stream.generate(this::vector).limit(1 + random.nextInt(12)).toArray(float[][]::new);
+        var queries =
+                Stream.generate(this::vector).limit(1 + random.nextInt(12)).toArray(float[][]::new);
         var options = new Query.Options(random.nextInt(30), true, 0);
         List<Hits> batch = engine.batchSearch(id, Vectors.of(queries), options);
-        for (int q = 0; q < queries.length; q++) ModelAssertions.assertMatches(batch.get(q), model, metric, queries[q], options);
-        ModelAssertions.assertMatches(engine.search(id, new Query(queries[0], options)), model, metric, queries[0], options);
+        for (int q = 0; q < queries.length; q++) {
+            ModelAssertions.assertMatches(batch.get(q), model, metric, queries[q], options);
+        }
+        ModelAssertions.assertMatches(
+                engine.search(id, new Query(queries[0], options)),
+                model,
+                metric,
+                queries[0],
+                options);
         if (model.live().isEmpty()) return;
         List<NaiveCollection.Row> live = model.live();
-        float threshold = ModelAssertions.score(metric, queries[0], live.get(random.nextInt(live.size())).vector());
+        float threshold =
+                ModelAssertions.score(
+                        metric, queries[0], live.get(random.nextInt(live.size())).vector());
         var range = new Query.Options(1000, false, 0, OptionalDouble.of(threshold));
-        ModelAssertions.assertMatches(engine.search(id, new Query(queries[0], range)), model, metric, queries[0], range);
+        ModelAssertions.assertMatches(
+                engine.search(id, new Query(queries[0], range)), model, metric, queries[0], range);
     }
 
-    /** Compares filtered reads and searches. They cover rows in every part of the view, including rows changed since the filter last ran. */
+    /**
+     * Compares filtered reads and searches. They cover rows in every part of the view, including
+     * rows changed since the filter last ran.
+     */
     private void compareFiltered(Engine engine, CollectionId id) {
         String text = List.copyOf(CONDITIONS.keySet()).get(random.nextInt(CONDITIONS.size()));
-        Predicate<Map<String, @Nullable Object>> predicate = Objects.requireNonNull(CONDITIONS.get(text));
+        Predicate<Map<String, @Nullable Object>> predicate =
+                Objects.requireNonNull(CONDITIONS.get(text));
         var selected = model.copy();
         selected.rows.values().removeIf(row -> !predicate.test(row.fields().toMap()));
         var where = new Condition(text);
-        ModelAssertions.assertMatches(engine.read(id, new RowSelection.Where(where), true, true), selected.inOrder());
-        ModelAssertions.assertIdsAndStampsMatch(engine.read(id, new RowSelection.Where(where), false, false), selected.inOrder());
+        ModelAssertions.assertMatches(
+                engine.read(id, new RowSelection.Where(where), true, true), selected.inOrder());
+        ModelAssertions.assertIdsAndStampsMatch(
+                engine.read(id, new RowSelection.Where(where), false, false), selected.inOrder());
         if (dimension == 0 || model.rows.isEmpty()) return;
-        var queries = Stream.generate(this::vector).limit(1 + random.nextInt(5)).toArray(float[][]::new);
+        var queries =
+                Stream.generate(this::vector).limit(1 + random.nextInt(5)).toArray(float[][]::new);
         Query.Options options = new Query.Options(random.nextInt(30), true, 0).where(where);
         List<Hits> batch = engine.batchSearch(id, Vectors.of(queries), options);
-        for (int q = 0; q < queries.length; q++) ModelAssertions.assertMatches(batch.get(q), selected, metric, queries[q], options);
+        for (int q = 0; q < queries.length; q++) {
+            ModelAssertions.assertMatches(batch.get(q), selected, metric, queries[q], options);
+        }
     }
 
     private float[] vector() {

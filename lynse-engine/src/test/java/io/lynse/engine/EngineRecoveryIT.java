@@ -15,6 +15,10 @@ import io.lynse.model.RowSelection;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.v1.CreateCollection;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,17 +29,17 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests recovery after a crash and with corrupt or missing files. A copy of a live directory simulates {@code kill -9}. */
+/**
+ * Tests recovery after a crash and with corrupt or missing files. A copy of a live directory
+ * simulates {@code kill -9}.
+ */
 class EngineRecoveryIT {
 
     private static final float[] X = {1, 0};
     private static final Query ALL = new Query(X, new Query.Options(100, false, 0));
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     @Test
     void acknowledgedWritesSurviveCrash() throws IOException {
@@ -51,7 +55,8 @@ class EngineRecoveryIT {
             LiveCopy.of(temporary.resolve("node"), copy);
         }
         try (var engine = Engine.open(EngineSettings.of(copy))) {
-            assertThat(engine.read(id, new RowSelection.Head(9), false, false).ids()).isEqualTo(Ids.of(0, 1, 2, 3));
+            assertThat(engine.read(id, new RowSelection.Head(9), false, false).ids())
+                    .isEqualTo(Ids.of(0, 1, 2, 3));
             assertThat(engine.search(id, ALL).ids()).isEqualTo(Ids.of(0, 2, 3));
             assertThat(engine.catalog().databases()).containsExactly("db", "second");
         }
@@ -66,14 +71,18 @@ class EngineRecoveryIT {
             engine.bulkAdd(idle, X);
             engine.engine().checkpoint();
             engine.bulkAdd(busy, X);
-            assertThat(engine.engine().checkpoint()).isEqualTo(engine.engine().lastLsn()); // the idle collection does not hold the checkpoint back
+            // The idle collection does not hold the checkpoint back.
+            assertThat(engine.engine().checkpoint()).isEqualTo(engine.engine().lastLsn());
             engine.reopen();
             assertThat(engine.engine().stats(idle, false).rows()).isEqualTo(1);
             assertThat(engine.engine().stats(busy, false).rows()).isEqualTo(2);
         }
     }
 
-    /** Ids come from the cluster metadata, and a collection that was declared later may be created first. */
+    /**
+     * Ids come from the cluster metadata, and a collection that was declared later may be created
+     * first.
+     */
     @Test
     void skippedCollectionIdIsUsableOnceAcrossRestarts() {
         try (var engine = new TestEngine(temporary)) {
@@ -85,13 +94,20 @@ class EngineRecoveryIT {
             engine.drop(new CollectionId(3));
             engine.engine().checkpoint();
             engine.reopen();
-            assertThatThrownBy(() -> create(engine, 3, "again")).hasMessageContaining("collection id 3 was given to another collection");
+            assertThatThrownBy(() -> create(engine, 3, "again"))
+                    .hasMessageContaining("collection id 3 was given to another collection");
             create(engine, 4, "overtaken");
         }
     }
 
     private static void create(TestEngine engine, long id, String name) {
-        assertThat(engine.create(CreateCollection.newBuilder().setCollectionId(id).setDatabase("db").setCollection(name))).isEqualTo(new CollectionId(id));
+        assertThat(
+                        engine.create(
+                                CreateCollection.newBuilder()
+                                        .setCollectionId(id)
+                                        .setDatabase("db")
+                                        .setCollection(name)))
+                .isEqualTo(new CollectionId(id));
     }
 
     @Test
@@ -106,14 +122,16 @@ class EngineRecoveryIT {
             LiveCopy.of(node, temporary.resolve("before"));
             engine.drop(id);
             engine.drop(engine.create("passing"));
-            await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(node.resolve("collections/2")));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.notExists(node.resolve("collections/2")));
             assertThat(collectionDirectory(node, id)).doesNotExist();
             LiveCopy.of(node, copy);
         }
         try (var engine = Engine.open(EngineSettings.of(copy))) {
             assertThat(engine.catalog().collections()).isEmpty();
         }
-        // Simulate a crash before the catalog was written: only the log records the drop, and the directory still exists.
+        // Simulate a crash before the catalog was written: only the log records the drop, and the
+        // directory still exists.
         copyLog(node, temporary.resolve("before"));
         try (var engine = Engine.open(EngineSettings.of(temporary.resolve("before")))) {
             assertThat(engine.catalog().collections()).isEmpty();
@@ -134,7 +152,8 @@ class EngineRecoveryIT {
             engine.setDeleted(kept, Ids.of(0), true);
             CollectionId dropped = engine.create("dropped");
             engine.drop(dropped);
-            await().atMost(Duration.ofMinutes(1)).until(() -> Files.notExists(collectionDirectory(node, dropped)));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.notExists(collectionDirectory(node, dropped)));
             LiveCopy.of(node, temporary.resolve("copy"));
             try (var copied = Engine.open(EngineSettings.of(temporary.resolve("copy")))) {
                 assertThat(copied.search(kept, ALL).ids()).isEqualTo(Ids.of(1));
@@ -161,11 +180,15 @@ class EngineRecoveryIT {
             good = engine.create("good");
             engine.bulkAdd(bad, X);
             engine.bulkAdd(good, X);
-            engine.engine().checkpoint(); // close takes a second checkpoint, which records the first Lucene commit in the catalog
+            // Close takes a second checkpoint, which records the first Lucene commit in the
+            // catalog.
+            engine.engine().checkpoint();
         }
         delete(collectionDirectory(temporary, bad));
         try (var engine = new TestEngine(temporary)) {
-            assertUnavailable(() -> engine.engine().search(bad, ALL), collectionDirectory(temporary, bad) + " cannot be used: they are missing");
+            assertUnavailable(
+                    () -> engine.engine().search(bad, ALL),
+                    collectionDirectory(temporary, bad) + " cannot be used: they are missing");
             assertUnavailable(() -> engine.bulkAdd(bad, X), "they are missing");
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
             engine.bulkAdd(good, X);
@@ -187,11 +210,16 @@ class EngineRecoveryIT {
             engine.bulkAdd(id, X, X);
         }
         try (Stream<Path> files = Files.list(collectionDirectory(temporary, id))) {
-            Path vectors = files.filter(file -> file.toString().endsWith(".vec")).findFirst().orElseThrow();
+            Path vectors =
+                    files.filter(file -> file.toString().endsWith(".vec"))
+                            .findFirst()
+                            .orElseThrow();
             Files.write(vectors, new byte[3], StandardOpenOption.TRUNCATE_EXISTING);
         }
         try (var engine = new TestEngine(temporary)) {
-            assertUnavailable(() -> engine.engine().search(id, ALL), collectionDirectory(temporary, id) + " cannot be used");
+            assertUnavailable(
+                    () -> engine.engine().search(id, ALL),
+                    collectionDirectory(temporary, id) + " cannot be used");
         }
     }
 
@@ -207,8 +235,18 @@ class EngineRecoveryIT {
         }
         flipBitInVectorFile(bad);
         try (var engine = new TestEngine(EngineSettings.of(temporary).withVerifyOnOpenBytes(0))) {
-            await().until(() -> engine.engine().health().verifying().isEmpty() || engine.engine().health().verifying().equals(List.of(bad)));
-            await().untilAsserted(() -> assertUnavailable(() -> engine.engine().search(bad, ALL), "checksum failed"));
+            await().until(
+                            () ->
+                                    engine.engine().health().verifying().isEmpty()
+                                            || engine.engine()
+                                                    .health()
+                                                    .verifying()
+                                                    .equals(List.of(bad)));
+            await().untilAsserted(
+                            () ->
+                                    assertUnavailable(
+                                            () -> engine.engine().search(bad, ALL),
+                                            "checksum failed"));
             assertThat(engine.engine().search(good, ALL).ids()).isEqualTo(Ids.of(0, 1));
         }
     }
@@ -221,15 +259,22 @@ class EngineRecoveryIT {
             engine.bulkAdd(id, X, X);
             engine.engine().checkpoint();
             flipBitInVectorFile(id);
-            assertUnavailable(() -> engine.engine().read(id, new RowSelection.Head(9), true, true), "is not what its hash says");
+            assertUnavailable(
+                    () -> engine.engine().read(id, new RowSelection.Head(9), true, true),
+                    "is not what its hash says");
             assertUnavailable(() -> engine.engine().search(id, ALL), "is not what its hash says");
         }
     }
 
     private void flipBitInVectorFile(CollectionId id) throws IOException {
         try (Stream<Path> files = Files.list(collectionDirectory(temporary, id));
-                var vectors = FileChannel.open(
-                        files.filter(file -> file.toString().endsWith(".vec")).findFirst().orElseThrow(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                var vectors =
+                        FileChannel.open(
+                                files.filter(file -> file.toString().endsWith(".vec"))
+                                        .findFirst()
+                                        .orElseThrow(),
+                                StandardOpenOption.READ,
+                                StandardOpenOption.WRITE)) {
             long inTheLastVector = vectors.size() - 16 - 3;
             ByteBuffer one = ByteBuffer.allocate(1);
             vectors.read(one, inTheLastVector);
@@ -239,7 +284,8 @@ class EngineRecoveryIT {
 
     @Test
     void failedFlushMakesCollectionUnavailableWithoutDataLoss() throws IOException {
-        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(10))) {
+        try (var engine =
+                new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(10))) {
             CollectionId bad = engine.create("bad");
             CollectionId good = engine.create("good");
             engine.bulkAdd(bad, X, X);
@@ -250,8 +296,12 @@ class EngineRecoveryIT {
             engine.bulkAdd(bad, X); // in the memtable: acknowledged and visible without any file
             assertThat(engine.engine().search(bad, ALL).ids()).isEqualTo(Ids.of(0, 1, 2));
             engine.engine().checkpoint();
-            assertUnavailable(() -> engine.engine().search(bad, ALL), "collection " + bad + " is unavailable on this node");
-            assertUnavailable(() -> engine.bulkAdd(bad, X), "collection " + bad + " is unavailable on this node");
+            assertUnavailable(
+                    () -> engine.engine().search(bad, ALL),
+                    "collection " + bad + " is unavailable on this node");
+            assertUnavailable(
+                    () -> engine.bulkAdd(bad, X),
+                    "collection " + bad + " is unavailable on this node");
             engine.bulkAdd(good, X);
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
             engine.engine().checkpoint();
@@ -265,13 +315,18 @@ class EngineRecoveryIT {
 
     @Test
     void failedBackgroundFlushLosesNoData() throws IOException {
-        try (var engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(2))) {
+        try (var engine =
+                new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(2))) {
             CollectionId id = engine.create("c");
             engine.engine().checkpoint();
             Path collectionDirectory = collectionDirectory(temporary.resolve("node"), id);
             Files.move(collectionDirectory, temporary.resolve("away"));
             engine.bulkAdd(id, X, X, X);
-            await().untilAsserted(() -> assertUnavailable(() -> engine.engine().search(id, ALL), "collection " + id + " is unavailable"));
+            await().untilAsserted(
+                            () ->
+                                    assertUnavailable(
+                                            () -> engine.engine().search(id, ALL),
+                                            "collection " + id + " is unavailable"));
             delete(collectionDirectory);
             Files.move(temporary.resolve("away"), collectionDirectory);
             engine.reopen();
@@ -289,7 +344,11 @@ class EngineRecoveryIT {
             engine.bulkAdd(id, X, X, X);
             engine.setDeleted(id, Ids.of(1), true);
             assertThatThrownBy(() -> engine.compact(id))
-                    .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            thrown ->
+                                    assertThat(thrown.error())
+                                            .isInstanceOf(LynseError.OutcomeUnknown.class));
             delete(collectionDirectory);
             Files.move(temporary.resolve("away"), collectionDirectory);
             engine.reopen();
@@ -333,13 +392,20 @@ class EngineRecoveryIT {
         assertQuarantined("the log ends at LSN 0 and the catalog is at 3: log files are missing");
     }
 
-    /** Without a catalog every collection directory would look orphaned, and orphans are deleted. */
+    /**
+     * Without a catalog every collection directory would look orphaned, and orphans are deleted.
+     */
     @Test
     void missingCatalogDoesNotDeleteCollectionFiles() throws IOException {
         CollectionId id;
-        try (var engine = new TestEngine(EngineSettings.of(temporary), LogSettings.DEFAULT.withSegmentBytes(1 << 21), FlushObserver.NONE)) {
+        try (var engine =
+                new TestEngine(
+                        EngineSettings.of(temporary),
+                        LogSettings.DEFAULT.withSegmentBytes(1 << 21),
+                        FlushObserver.NONE)) {
             id = engine.create("c");
-            for (int i = 0; i < 40; i++) engine.bulkAdd(id, new float[16_384], new float[16_384]); // more than one log segment
+            // More than one log segment.
+            for (int i = 0; i < 40; i++) engine.bulkAdd(id, new float[16_384], new float[16_384]);
         }
         Path catalog = temporary.resolve("catalog");
         byte[] content = Files.readAllBytes(catalog);
@@ -359,14 +425,20 @@ class EngineRecoveryIT {
             assertUnavailable(() -> engine.search(id, ALL), reason[0]);
             assertUnavailable(engine::catalog, reason[0]);
             assertUnavailable(engine::checkpoint, reason[0]);
-            assertThatThrownBy(() -> engine.submit(TestEngine.EPOCH, 1, 1, ByteBuffer.allocate(0)).join()).hasMessageContaining(reason[0]);
+            assertThatThrownBy(
+                            () ->
+                                    engine.submit(TestEngine.EPOCH, 1, 1, ByteBuffer.allocate(0))
+                                            .join())
+                    .hasMessageContaining(reason[0]);
         }
     }
 
     @Test
     void rejectsSecondOpenOfDirectoryInUse() {
         try (var engine = new TestEngine(temporary)) {
-            assertThatThrownBy(() -> new TestEngine(temporary)).isInstanceOf(StorageOpenException.class).hasMessageContainingAll(temporary.toString(), "in use");
+            assertThatThrownBy(() -> new TestEngine(temporary))
+                    .isInstanceOf(StorageOpenException.class)
+                    .hasMessageContainingAll(temporary.toString(), "in use");
             CollectionId id = engine.create("c");
             engine.bulkAdd(id, X);
             assertThat(engine.engine().hasRow(id, RowId.of(0))).isTrue();
@@ -377,9 +449,14 @@ class EngineRecoveryIT {
         return node.resolve("collections").resolve(id.toString());
     }
 
-    private static void assertUnavailable(org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String reason) {
+    private static void assertUnavailable(
+            org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String reason) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.Unavailable.class))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown ->
+                                assertThat(thrown.error())
+                                        .isInstanceOf(LynseError.Unavailable.class))
                 .hasMessageContaining(reason);
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.search.QuantizationSettings;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 
 class EngineSettingsTest {
 
@@ -15,7 +17,8 @@ class EngineSettingsTest {
 
     @Test
     void defaults() {
-        assertThat(defaults.flushThresholds()).isEqualTo(new FlushThresholds(20_000, 48 << 20, 300_000, Duration.ofSeconds(5)));
+        assertThat(defaults.flushThresholds())
+                .isEqualTo(new FlushThresholds(20_000, 48 << 20, 300_000, Duration.ofSeconds(5)));
         assertThat(defaults.memtableBytesMax()).isEqualTo(256 << 20);
         assertThat(defaults.queueBytesMax()).isEqualTo(64 << 20);
         assertThat(defaults.queueWait()).isEqualTo(Duration.ofSeconds(5));
@@ -31,17 +34,26 @@ class EngineSettingsTest {
     @Test
     void rejectsInvalidSettings() {
         assertThatIllegalArgumentException().isThrownBy(() -> defaults.withFlushRows(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> new FlushThresholds(1, 0, 1, Duration.ofSeconds(1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> new FlushThresholds(1, 1, 0, Duration.ofSeconds(1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> new FlushThresholds(1, 1, 1, Duration.ZERO));
-        assertThatIllegalArgumentException().isThrownBy(() -> defaults.withFlushThresholds(FlushThresholds.DEFAULT, 0));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new FlushThresholds(1, 0, 1, Duration.ofSeconds(1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new FlushThresholds(1, 1, 0, Duration.ofSeconds(1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new FlushThresholds(1, 1, 1, Duration.ZERO));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> defaults.withFlushThresholds(FlushThresholds.DEFAULT, 0));
         assertThatIllegalArgumentException().isThrownBy(() -> defaults.withQueueBytesMax(0));
-        assertThatIllegalArgumentException().isThrownBy(() -> defaults.withQueueWait(Duration.ofSeconds(-1)));
-        assertThatIllegalArgumentException().isThrownBy(() -> defaults.withCheckpointInterval(Duration.ZERO));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> defaults.withQueueWait(Duration.ofSeconds(-1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> defaults.withCheckpointInterval(Duration.ZERO));
         assertThatIllegalArgumentException().isThrownBy(() -> defaults.withSearchThreads(0, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> defaults.withSearchThreads(1, 0));
-        assertThatIllegalArgumentException().isThrownBy(() -> new QuantizationSettings(0, 0, Duration.ZERO));
-        assertThatIllegalArgumentException().isThrownBy(() -> new QuantizationSettings(1, -1, Duration.ZERO));
-        assertThatIllegalArgumentException().isThrownBy(() -> new QuantizationSettings(1, 0, Duration.ofSeconds(-1)));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new QuantizationSettings(0, 0, Duration.ZERO));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new QuantizationSettings(1, -1, Duration.ZERO));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new QuantizationSettings(1, 0, Duration.ofSeconds(-1)));
     }
 }

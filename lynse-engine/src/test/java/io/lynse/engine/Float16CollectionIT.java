@@ -13,6 +13,12 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +28,11 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A float16 collection stores two bytes per component, and otherwise behaves like a float32 collection with the rounded values. */
+/**
+ * A float16 collection stores two bytes per component, and otherwise behaves like a float32
+ * collection with the rounded values.
+ */
 class Float16CollectionIT {
 
     private static final int DIMENSION = 64;
@@ -40,16 +45,19 @@ class Float16CollectionIT {
     /** Enough repetitions for the collection to get an HNSW graph. */
     private static final int REPETITIONS = 3;
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final Random random = new Random(16);
     private TestEngine engine;
 
     @BeforeEach
     void open() {
-        engine = new TestEngine(EngineSettings.of(temporary.resolve("node")).withFlushRows(700).withCheckpointInterval(Duration.ofHours(1))
-                .withQuantization(new QuantizationSettings(1, 0, Duration.ZERO)));
+        engine =
+                new TestEngine(
+                        EngineSettings.of(temporary.resolve("node"))
+                                .withFlushRows(700)
+                                .withCheckpointInterval(Duration.ofHours(1))
+                                .withQuantization(new QuantizationSettings(1, 0, Duration.ZERO)));
     }
 
     @AfterEach
@@ -60,21 +68,29 @@ class Float16CollectionIT {
     @Test
     void everyFloat16ValueSurvivesFlushMergeAndGraphBuild() throws IOException {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT16);
-        for (int time = 0; time < REPETITIONS; time++) engine.add(id, Ids.range((long) time * ROWS, ROWS), allFloat16Values());
+        for (int time = 0; time < REPETITIONS; time++) {
+            engine.add(id, Ids.range((long) time * ROWS, ROWS), allFloat16Values());
+        }
         assertStored(id, LongStream.range(0, (long) REPETITIONS * ROWS));
         engine.engine().flush();
         assertStored(id, LongStream.range(0, (long) REPETITIONS * ROWS));
         engine.reopen();
         assertStored(id, LongStream.range(0, (long) REPETITIONS * ROWS));
 
-        long[] deleted = LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 == 3).toArray();
+        long[] deleted =
+                LongStream.range(0, (long) REPETITIONS * ROWS)
+                        .filter(row -> row % 7 == 3)
+                        .toArray();
         engine.setDeleted(id, Ids.of(deleted), true);
         engine.compact(id);
         engine.setIndex(id, "HNSW-L2", false);
-        assertThat(engine.engine().indexBuilt(id).join().linked()).isEqualTo((long) REPETITIONS * ROWS - deleted.length);
-        assertStored(id, LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 != 3));
+        assertThat(engine.engine().indexBuilt(id).join().linked())
+                .isEqualTo((long) REPETITIONS * ROWS - deleted.length);
+        assertStored(
+                id, LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 != 3));
         engine.reopen();
-        assertStored(id, LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 != 3));
+        assertStored(
+                id, LongStream.range(0, (long) REPETITIONS * ROWS).filter(row -> row % 7 != 3));
     }
 
     @Test
@@ -83,12 +99,17 @@ class Float16CollectionIT {
         engine.add(id, Ids.range(0, ROWS), allFloat16Values());
         engine.engine().flush();
         engine.engine().checkpoint();
-        try (Stream<Path> files = Files.list(temporary.resolve("node").resolve("collections").resolve(id.toString()))) {
+        try (Stream<Path> files =
+                Files.list(
+                        temporary.resolve("node").resolve("collections").resolve(id.toString()))) {
             List<Path> vectors = files.filter(file -> file.toString().endsWith(".vec")).toList();
             assertThat(vectors).allMatch(file -> file.toString().contains("LynseHalfVectors"));
             long bytes = 0;
             for (Path file : vectors) bytes += Files.size(file);
-            assertThat(bytes).isBetween((long) ROWS * DIMENSION * Short.BYTES, (long) ROWS * DIMENSION * Short.BYTES + 200L * vectors.size());
+            assertThat(bytes)
+                    .isBetween(
+                            (long) ROWS * DIMENSION * Short.BYTES,
+                            (long) ROWS * DIMENSION * Short.BYTES + 200L * vectors.size());
         }
     }
 
@@ -100,7 +121,12 @@ class Float16CollectionIT {
             for (CollectionId id : List.of(float16, float32)) engine.setIndex(id, mode, true);
             float[][] rows = gaussian(900);
             engine.add(float16, Ids.range(0, 900), rows);
-            engine.add(float32, Ids.range(0, 900), Stream.of(rows).map(row -> RandomRows.toFloat16(row).row(0)).toArray(float[][]::new));
+            engine.add(
+                    float32,
+                    Ids.range(0, 900),
+                    Stream.of(rows)
+                            .map(row -> RandomRows.toFloat16(row).row(0))
+                            .toArray(float[][]::new));
             assertSameResults(float16, float32);
             engine.engine().flush();
             assertSameResults(float16, float32);
@@ -119,9 +145,12 @@ class Float16CollectionIT {
         float[][] later = gaussian(2_500);
         engine.add(id, Ids.range(2_500, 2_500), later);
         engine.engine().flush();
-        await().atMost(Duration.ofMinutes(2)).until(() -> engine.engine().indexState(id).linked() > 2_500);
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> engine.engine().indexState(id).linked() > 2_500);
         for (int row = 0; row < later.length; row += 50) {
-            Hits nearest = engine.engine().search(id, new Query(later[row], new Query.Options(1, false, 0)));
+            Hits nearest =
+                    engine.engine()
+                            .search(id, new Query(later[row], new Query.Options(1, false, 0)));
             assertThat(nearest.ids().intAt(0)).isEqualTo(2_500 + row);
         }
     }
@@ -129,10 +158,13 @@ class Float16CollectionIT {
     private void assertSameResults(CollectionId float16, CollectionId float32) {
         for (int k : new int[] {1, 10, 1_000}) {
             Vectors queries = Vectors.of(gaussian(5));
-            List<Hits> found = engine.engine().batchSearch(float16, queries, new Query.Options(k, false, 0));
-            List<Hits> expected = engine.engine().batchSearch(float32, queries, new Query.Options(k, false, 0));
+            List<Hits> found =
+                    engine.engine().batchSearch(float16, queries, new Query.Options(k, false, 0));
+            List<Hits> expected =
+                    engine.engine().batchSearch(float32, queries, new Query.Options(k, false, 0));
             for (int query = 0; query < expected.size(); query++) {
-                assertThat(found.get(query).ids().toList()).isEqualTo(expected.get(query).ids().toList());
+                assertThat(found.get(query).ids().toList())
+                        .isEqualTo(expected.get(query).ids().toList());
                 assertThat(found.get(query).scores()).isEqualTo(expected.get(query).scores());
             }
         }
@@ -144,12 +176,16 @@ class Float16CollectionIT {
         assertThat(read.vectors().count()).isEqualTo(ids.length);
         float[][] written = allFloat16Values();
         for (int row = 0; row < ids.length; row++) {
-            assertThat(bits(read.vectors().row(row))).as("row %d", ids[row]).isEqualTo(bits(written[(int) (ids[row] % ROWS)]));
+            assertThat(bits(read.vectors().row(row)))
+                    .as("row %d", ids[row])
+                    .isEqualTo(bits(written[(int) (ids[row] % ROWS)]));
         }
     }
 
     private static int[] bits(float[] vector) {
-        return IntStream.range(0, vector.length).map(i -> Float.floatToRawIntBits(vector[i])).toArray();
+        return IntStream.range(0, vector.length)
+                .map(i -> Float.floatToRawIntBits(vector[i]))
+                .toArray();
     }
 
     private static float[][] allFloat16Values() {
@@ -163,10 +199,15 @@ class Float16CollectionIT {
 
     /** Returns random vectors that float16 cannot represent exactly. */
     private float[][] gaussian(int count) {
-        return Stream.generate(() -> {
-            var vector = new float[DIMENSION];
-            for (int i = 0; i < DIMENSION; i++) vector[i] = (float) random.nextGaussian();
-            return vector;
-        }).limit(count).toArray(float[][]::new);
+        return Stream.generate(
+                        () -> {
+                            var vector = new float[DIMENSION];
+                            for (int i = 0; i < DIMENSION; i++) {
+                                vector[i] = (float) random.nextGaussian();
+                            }
+                            return vector;
+                        })
+                .limit(count)
+                .toArray(float[][]::new);
     }
 }

@@ -4,10 +4,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushPhase;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 
-/** Pauses a background flush between two phases while a test inspects the collection. The gate opens automatically when anything waits for the flush: an entry that needs memtable capacity, a checkpoint, or shutdown. */
+import java.time.Duration;
+
+/**
+ * Pauses a background flush between two phases while a test inspects the collection. The gate opens
+ * automatically when anything waits for the flush: an entry that needs memtable capacity, a
+ * checkpoint, or shutdown.
+ */
 final class FlushGate implements FlushObserver {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -32,14 +38,20 @@ final class FlushGate implements FlushObserver {
      * @param requestFlush requests a flush
      */
     void hold(FlushPhase phase, Runnable change, Runnable requestFlush) {
-        await().atMost(TIMEOUT).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> {
-            if (isOpen()) {
-                closeAt(phase);
-                change.run();
-            }
-            requestFlush.run(); // request again, in case an earlier flush has just ended
-            return isHolding();
-        });
+        await().atMost(TIMEOUT)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(
+                        () -> {
+                            if (isOpen()) {
+                                closeAt(phase);
+                                change.run();
+                            }
+                            requestFlush.run(); // request again, in case an earlier flush has just
+                            // ended
+                            return isHolding();
+                        });
     }
 
     @Override

@@ -15,14 +15,7 @@ import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalDouble;
-import java.util.Random;
-import java.util.function.LongFunction;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,18 +24,29 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Duplicate vectors do not lower the recall of HNSW for other rows, and they are found in id order. */
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.Random;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Duplicate vectors do not lower the recall of HNSW for other rows, and they are found in id order.
+ */
 class HnswDuplicatesIT {
 
     private static final int DIMENSION = 32;
     private static final int ROWS = 4_000;
     private static final int K = 10;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final Random random = new Random(1);
-    private final float[][] centers = Stream.generate(() -> gaussian(1)).limit(40).toArray(float[][]::new);
+    private final float[][] centers =
+            Stream.generate(() -> gaussian(1)).limit(40).toArray(float[][]::new);
 
     /** Longer than the other vectors, so that it is also its own best match by inner product. */
     private final float[] repeated = scaled(point(), 2);
@@ -64,7 +68,8 @@ class HnswDuplicatesIT {
     @ParameterizedTest
     @CsvSource({
         "HNSW-L2, FLOAT32", "HNSW-COS, FLOAT32", "HNSW-IP, FLOAT32",
-        "HNSW-L2, FLOAT16", "HNSW-COS, FLOAT16", "HNSW-IP, FLOAT16"})
+        "HNSW-L2, FLOAT16", "HNSW-COS, FLOAT16", "HNSW-IP, FLOAT16"
+    })
     void duplicatesAreFoundAndDoNotHideOtherRows(String mode, ElementType elements) {
         create(mode, elements, 64, this::mixed);
         assertThat(recall()).isGreaterThanOrEqualTo(0.97);
@@ -74,7 +79,11 @@ class HnswDuplicatesIT {
 
     @Test
     void vectorsOfOneDirectionAreDuplicatesUnderCosine() {
-        create("HNSW-COS", ElementType.FLOAT32, 64, row -> row % 4 == 0 ? scaled(repeated, 1 + row / 7f) : point());
+        create(
+                "HNSW-COS",
+                ElementType.FLOAT32,
+                64,
+                row -> row % 4 == 0 ? scaled(repeated, 1 + row / 7f) : point());
         assertThat(recall()).isGreaterThanOrEqualTo(0.97);
         for (int k : new int[] {1, K, 100}) assertExact(repeated, k);
     }
@@ -139,7 +148,8 @@ class HnswDuplicatesIT {
 
     private Hits search(float[] query, int k, @Nullable Condition where) {
         var options = new Query.Options(k, false, 0);
-        return engine.engine().search(id, new Query(query, where == null ? options : options.where(where)));
+        return engine.engine()
+                .search(id, new Query(query, where == null ? options : options.where(where)));
     }
 
     /** A search with a threshold always scans. */
@@ -148,24 +158,36 @@ class HnswDuplicatesIT {
         return engine.engine().search(id, new Query(query, options));
     }
 
-    private void create(String mode, ElementType elements, int beam, LongFunction<float[]> vectors) {
+    private void create(
+            String mode, ElementType elements, int beam, LongFunction<float[]> vectors) {
         anyScore = IndexMode.parse(mode).orElseThrow().metric().higherIsBetter() ? -1e30 : 1e30;
         id = engine.create("c", DIMENSION, elements);
         write(0, ROWS, vectors);
-        var index = IndexSetting.newBuilder().setMode(mode)
-                .setParameters(IndexParameters.newBuilder().setEfSearch(beam));
+        var index =
+                IndexSetting.newBuilder()
+                        .setMode(mode)
+                        .setParameters(IndexParameters.newBuilder().setEfSearch(beam));
         engine.apply(
                 EntryType.UPDATE_COLLECTION,
                 UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(index).build());
         HnswFixture.awaitBuilt(engine, id);
     }
 
-    /** Writes in descending id order, so that the order of the rows in the segment is not the order of the ties. */
+    /**
+     * Writes in descending id order, so that the order of the rows in the segment is not the order
+     * of the ties.
+     */
     private void write(int from, int to, LongFunction<float[]> vectors) {
         long[] ids = LongStream.range(from, to).map(row -> from + to - 1 - row).toArray();
         List<@Nullable Fields> fields =
-                LongStream.of(ids).<@Nullable Fields>mapToObj(row -> Fields.of(Map.of("row", row))).toList();
-        engine.add(id, Ids.of(ids), fields, LongStream.of(ids).mapToObj(vectors).toArray(float[][]::new));
+                LongStream.of(ids)
+                        .<@Nullable Fields>mapToObj(row -> Fields.of(Map.of("row", row)))
+                        .toList();
+        engine.add(
+                id,
+                Ids.of(ids),
+                fields,
+                LongStream.of(ids).mapToObj(vectors).toArray(float[][]::new));
     }
 
     private float[] mixed(long row) {

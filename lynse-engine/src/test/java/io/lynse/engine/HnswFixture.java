@@ -10,6 +10,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
+
 import java.time.Duration;
 import java.util.OptionalDouble;
 import java.util.Random;
@@ -40,10 +41,14 @@ final class HnswFixture {
         return id;
     }
 
-    /** Starts a slow build as {@link #createWithSlowBuild} does, on an existing collection without an index. */
+    /**
+     * Starts a slow build as {@link #createWithSlowBuild} does, on an existing collection without
+     * an index.
+     */
     static void startSlowBuild(TestEngine engine, CollectionId id) {
         engine.setIndex(id, "HNSW-L2", 200, 3_200);
-        await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().linked() > 0);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> engine.engine().indexBuilds().linked() > 0);
     }
 
     static void build(TestEngine engine, CollectionId id, String mode) {
@@ -61,15 +66,25 @@ final class HnswFixture {
         return new Query(vector, new Query.Options(k, false, 0));
     }
 
-    /** Returns the recall over 100 queries. A search with a threshold is always exact, so it provides the ground truth. */
+    /**
+     * Returns the recall over 100 queries. A search with a threshold is always exact, so it
+     * provides the ground truth.
+     */
     double recall(TestEngine engine, CollectionId id, Metric metric) {
-        var exact = new Query.Options(K, false, 0, OptionalDouble.of(metric.higherIsBetter() ? -1e30 : 1e30));
+        var exact =
+                new Query.Options(
+                        K, false, 0, OptionalDouble.of(metric.higherIsBetter() ? -1e30 : 1e30));
         int found = 0;
         int queries = 100;
         for (int q = 0; q < queries; q++) {
             float[] query = vector();
             Ids near = engine.engine().search(id, nearest(query, K)).ids();
-            found += (int) EmbeddingSet.overlap(near, engine.engine().search(id, new Query(query, exact)).ids(), K);
+            found +=
+                    (int)
+                            EmbeddingSet.overlap(
+                                    near,
+                                    engine.engine().search(id, new Query(query, exact)).ids(),
+                                    K);
         }
         return (double) found / queries / K;
     }
@@ -78,7 +93,10 @@ final class HnswFixture {
         return IntStream.range(0, count).mapToObj(i -> vector()).toArray(float[][]::new);
     }
 
-    /** Returns a vector with a random norm, so that inner product, L2 and cosine rank rows differently. */
+    /**
+     * Returns a vector with a random norm, so that inner product, L2 and cosine rank rows
+     * differently.
+     */
     float[] vector() {
         var vector = new float[DIMENSION];
         float length = 0.1f + 3 * random.nextFloat();

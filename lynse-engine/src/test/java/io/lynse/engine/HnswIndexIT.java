@@ -2,6 +2,7 @@ package io.lynse.engine;
 
 import static io.lynse.engine.HnswFixture.ROWS;
 import static io.lynse.engine.HnswFixture.build;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +11,7 @@ import io.lynse.engine.index.hnsw.IndexState.Phase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
+
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.store.FSDirectory;
@@ -20,11 +19,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the lifecycle of an HNSW index: build, replacement, removal, cancellation and interruption. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Tests the lifecycle of an HNSW index: build, replacement, removal, cancellation and interruption.
+ */
 class HnswIndexIT {
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final HnswFixture hnsw = new HnswFixture();
     private Path directory = Path.of("");
@@ -45,7 +49,9 @@ class HnswIndexIT {
         }
     }
 
-    /** A graph built for one metric is misleading for another, so it is neither searched nor reused. */
+    /**
+     * A graph built for one metric is misleading for another, so it is neither searched nor reused.
+     */
     @Test
     void changingTheMetricBuildsANewGraph() {
         try (var engine = new TestEngine(directory)) {
@@ -70,7 +76,9 @@ class HnswIndexIT {
         }
     }
 
-    /** Callers that wait for the first build then wait for the second. The first build is discarded. */
+    /**
+     * Callers that wait for the first build then wait for the second. The first build is discarded.
+     */
     @Test
     void changingTheMetricReplacesRunningBuild() {
         try (var engine = new TestEngine(directory)) {
@@ -95,12 +103,15 @@ class HnswIndexIT {
         }
     }
 
-    /** Only one graph is built at a time. A queued build can be cancelled just like a running one. */
+    /**
+     * Only one graph is built at a time. A queued build can be cancelled just like a running one.
+     */
     @Test
     void removingTheIndexCancelsQueuedBuild() {
         try (var engine = new TestEngine(directory)) {
             CollectionId first = hnsw.createWithSlowBuild(engine);
-            CollectionId second = engine.create("second", HnswFixture.DIMENSION, ElementType.FLOAT32);
+            CollectionId second =
+                    engine.create("second", HnswFixture.DIMENSION, ElementType.FLOAT32);
             engine.bulkAdd(second, hnsw.vectors(ROWS));
             engine.setIndex(second, "HNSW-L2", false);
             var built = engine.engine().indexBuilt(second);
@@ -117,7 +128,8 @@ class HnswIndexIT {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createWithSlowBuild(engine);
             engine.setIndex(id, null, false);
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().rows() == 0);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.engine().indexBuilds().rows() == 0);
             assertThat(engine.engine().indexBuilds().completed()).isZero();
             assertThat(engine.engine().indexBuilt(id).join().phase()).isEqualTo(Phase.NONE);
         }
@@ -155,14 +167,20 @@ class HnswIndexIT {
             LiveCopy.of(directory, crashed);
         }
         try (var engine = new TestEngine(crashed)) {
-            assertThat(engine.engine().indexBuilt(id).join()).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
+            assertThat(engine.engine().indexBuilt(id).join())
+                    .isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
         }
     }
 
-    /** A build takes minutes on a large collection. A checkpoint follows it, so that a crash soon afterwards does not lose it. */
+    /**
+     * A build takes minutes on a large collection. A checkpoint follows it, so that a crash soon
+     * afterwards does not lose it.
+     */
     @Test
     void completedBuildSurvivesCrash() {
-        try (var engine = new TestEngine(EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)))) {
+        try (var engine =
+                new TestEngine(
+                        EngineSettings.of(directory).withCheckpointInterval(Duration.ofHours(1)))) {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
             await().atMost(Duration.ofMinutes(1)).until(() -> hasCommittedGraph(id));
@@ -179,7 +197,8 @@ class HnswIndexIT {
         Path collectionDirectory = directory.resolve("collections").resolve(id.toString());
         try (var lucene = FSDirectory.open(collectionDirectory)) {
             return DirectoryReader.indexExists(lucene)
-                    && SegmentInfos.readLatestCommit(lucene).files(true).stream().anyMatch(file -> file.endsWith(".vex"));
+                    && SegmentInfos.readLatestCommit(lucene).files(true).stream()
+                            .anyMatch(file -> file.endsWith(".vex"));
         }
     }
 }

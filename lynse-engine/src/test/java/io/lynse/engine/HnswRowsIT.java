@@ -5,6 +5,7 @@ import static io.lynse.engine.HnswFixture.K;
 import static io.lynse.engine.HnswFixture.ROWS;
 import static io.lynse.engine.HnswFixture.build;
 import static io.lynse.engine.HnswFixture.nearest;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +20,13 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.index.Metric;
 import io.lynse.testkit.disk.WatchedFileSystem;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,21 +34,18 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests HNSW search results while rows change. {@link HnswDeletionsIT} covers mass deletion. */
 class HnswRowsIT {
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final HnswFixture hnsw = new HnswFixture();
 
-    /** A zero vector has no direction. Its cosine distance to every vector is 1, and it does not help graph navigation. */
+    /**
+     * A zero vector has no direction. Its cosine distance to every vector is 1, and it does not
+     * help graph navigation.
+     */
     @Test
     void zeroVectorsAreUnrelatedByCosine() {
         try (var engine = new TestEngine(directory)) {
@@ -62,7 +67,8 @@ class HnswRowsIT {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-IP");
-            assertThat(engine.engine().search(id, nearest(hnsw.vector(), k)).size()).isEqualTo(Math.min(k, ROWS));
+            assertThat(engine.engine().search(id, nearest(hnsw.vector(), k)).size())
+                    .isEqualTo(Math.min(k, ROWS));
         }
     }
 
@@ -71,16 +77,21 @@ class HnswRowsIT {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);
             build(engine, id, "HNSW-L2");
-            engine.setDeleted(id, Ids.of(LongStream.range(0, ROWS).filter(row -> row % 10 != 3).toArray()), true);
+            engine.setDeleted(
+                    id,
+                    Ids.of(LongStream.range(0, ROWS).filter(row -> row % 10 != 3).toArray()),
+                    true);
             Hits left = engine.engine().search(id, nearest(hnsw.vector(), K));
             assertThat(left.size()).isEqualTo(K);
-            assertThat(IntStream.range(0, K).mapToLong(left.ids()::intAt)).allMatch(row -> row % 10 == 3);
+            assertThat(IntStream.range(0, K).mapToLong(left.ids()::intAt))
+                    .allMatch(row -> row % 10 == 3);
             engine.setDeleted(id, Ids.range(0, ROWS), true);
             assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).size()).isZero();
             engine.compact(id);
             assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).size()).isZero();
             engine.add(id, Ids.of(7), hnsw.vector());
-            assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).ids()).isEqualTo(Ids.of(7));
+            assertThat(engine.engine().search(id, nearest(hnsw.vector(), K)).ids())
+                    .isEqualTo(Ids.of(7));
         }
     }
 
@@ -91,14 +102,19 @@ class HnswRowsIT {
             build(engine, id, "HNSW-L2");
             engine.bulkAdd(id, hnsw.vectors(ROWS));
             engine.engine().checkpoint(); // flushes the memtable
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexState(id).linked() == 2 * ROWS);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.engine().indexState(id).linked() == 2 * ROWS);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }
     }
 
-    /** Every hit has the same score and relative order as in exact search, and recall stays high. */
+    /**
+     * Every hit has the same score and relative order as in exact search, and recall stays high.
+     */
     @ParameterizedTest
-    @EnumSource(value = Metric.class, names = {"IP", "L2", "COSINE"})
+    @EnumSource(
+            value = Metric.class,
+            names = {"IP", "L2", "COSINE"})
     void anyChangesAfterABuildAreSeen(Metric metric) {
         var rows = new TreeMap<Long, float[]>();
         try (var engine = new TestEngine(EngineSettings.of(directory).withFlushRows(200))) {
@@ -112,9 +128,19 @@ class HnswRowsIT {
                     case 0, 1 -> {
                         put(engine, id, rows, WriteKind.UPSERT, some);
                         for (long row : some) deleted.remove(row);
-                        if (metric != Metric.IP) { // with inner product, a longer vector may outscore the row itself
-                            Hits found = engine.engine().search(id, nearest(Objects.requireNonNull(rows.get(some[0])), 1));
-                            assertThat(found.ids()).as("the next search sees a write").isEqualTo(Ids.of(some[0]));
+                        // With inner product, a longer vector may outscore the row itself.
+                        if (metric != Metric.IP) {
+                            Hits found =
+                                    engine.engine()
+                                            .search(
+                                                    id,
+                                                    nearest(
+                                                            Objects.requireNonNull(
+                                                                    rows.get(some[0])),
+                                                            1));
+                            assertThat(found.ids())
+                                    .as("the next search sees a write")
+                                    .isEqualTo(Ids.of(some[0]));
                         }
                     }
                     case 2 -> {
@@ -145,17 +171,25 @@ class HnswRowsIT {
         }
     }
 
-    /** Rows written during a graph build are searchable both before and after the build completes. */
+    /**
+     * Rows written during a graph build are searchable both before and after the build completes.
+     */
     @Test
     void writesDuringABuildAreFoundAtOnceAndAfterIt() {
         var rows = new TreeMap<Long, float[]>();
-        Path instantFsync = WatchedFileSystem.path(directory, _ -> true); // with real fsyncs, a busy disk could let the build finish too early
+        // With real fsyncs, a busy disk could let the build finish too early.
+        Path instantFsync = WatchedFileSystem.path(directory, _ -> true);
         try (var engine = new TestEngine(EngineSettings.of(instantFsync).withFlushRows(200))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             put(engine, id, rows, WriteKind.ADD, LongStream.range(0, ROWS).toArray());
             HnswFixture.startSlowBuild(engine, id);
             for (int step = 0; step < 20; step++) {
-                put(engine, id, rows, WriteKind.UPSERT, hnsw.random.longs(40, 0, ROWS + 400).distinct().toArray());
+                put(
+                        engine,
+                        id,
+                        rows,
+                        WriteKind.UPSERT,
+                        hnsw.random.longs(40, 0, ROWS + 400).distinct().toArray());
                 long[] removed = hnsw.random.longs(40, 0, ROWS).distinct().toArray();
                 engine.setDeleted(id, Ids.of(removed), true);
                 for (long row : removed) rows.remove(row);
@@ -164,15 +198,22 @@ class HnswRowsIT {
             assertThat(engine.engine().indexBuilds().completed()).isZero();
 
             engine.setIndex(id, "HNSW-L2", 32, 400);
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBuilds().linked() > 0);
-            put(engine, id, rows, WriteKind.UPSERT, hnsw.random.longs(300, 0, ROWS + 400).distinct().toArray());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.engine().indexBuilds().linked() > 0);
+            put(
+                    engine,
+                    id,
+                    rows,
+                    WriteKind.UPSERT,
+                    hnsw.random.longs(300, 0, ROWS + 400).distinct().toArray());
             assertThat(engine.engine().indexBuilt(id).join().linked()).isPositive();
             for (int step = 0; step < 20; step++) compare(engine, id, Metric.L2, rows);
             assertThat(hnsw.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
         }
     }
 
-    private static void compare(TestEngine engine, CollectionId id, Metric metric, TreeMap<Long, float[]> rows) {
+    private static void compare(
+            TestEngine engine, CollectionId id, Metric metric, TreeMap<Long, float[]> rows) {
         var random = new Random(rows.size());
         var query = new float[DIMENSION];
         for (int i = 0; i < DIMENSION; i++) query[i] = (float) random.nextGaussian();
@@ -180,13 +221,25 @@ class HnswRowsIT {
         assertThat(hits.size()).isEqualTo(K);
         for (int i = 0; i < K; i++) {
             float[] row = rows.get(hits.ids().intAt(i));
-            if (row == null) throw new AssertionError("row " + hits.ids().get(i) + " was returned but is not live");
-            assertThat(hits.scores()[i]).isEqualTo((float) Distances.of(metric).between(query, row));
-            if (i > 0) assertThat(metric.compareScores(hits.scores()[i - 1], hits.scores()[i])).isLessThanOrEqualTo(0);
+            if (row == null) {
+                throw new AssertionError(
+                        "row " + hits.ids().get(i) + " was returned but is not live");
+            }
+            assertThat(hits.scores()[i])
+                    .isEqualTo((float) Distances.of(metric).between(query, row));
+            if (i > 0) {
+                assertThat(metric.compareScores(hits.scores()[i - 1], hits.scores()[i]))
+                        .isLessThanOrEqualTo(0);
+            }
         }
     }
 
-    private void put(TestEngine engine, CollectionId id, TreeMap<Long, float[]> rows, WriteKind kind, long... ids) {
+    private void put(
+            TestEngine engine,
+            CollectionId id,
+            TreeMap<Long, float[]> rows,
+            WriteKind kind,
+            long... ids) {
         float[][] vectors = hnsw.vectors(ids.length);
         engine.write(id, new RowBatch(kind, Vectors.of(vectors), Ids.of(ids), FieldBlock.NONE));
         for (int i = 0; i < ids.length; i++) rows.put(ids[i], vectors[i]);

@@ -13,6 +13,11 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +29,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Adds, replaces and deletes one row at a time, with a search after each step. Every search must see every acknowledged write while flushes, merges and checkpoints run. Search latency is printed but not asserted, because it depends on other load on the machine. */
+/**
+ * Adds, replaces and deletes one row at a time, with a search after each step. Every search must
+ * see every acknowledged write while flushes, merges and checkpoints run. Search latency is printed
+ * but not asserted, because it depends on other load on the machine.
+ */
 class InterleavedWriteSearchIT {
 
     private static final long FIRST = 1_000_000;
@@ -39,18 +45,18 @@ class InterleavedWriteSearchIT {
 
     private record Survivor(RowId row, float[] vector) {}
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private boolean exact = true;
     private final Random random = new Random(11);
     private final AtomicInteger flushes = new AtomicInteger();
-    private final FlushObserver flushCounter = new FlushObserver() {
-        @Override
-        public void onPhase(FlushPhase phase) {
-            if (phase == FlushPhase.SWAPPED) flushes.incrementAndGet();
-        }
-    };
+    private final FlushObserver flushCounter =
+            new FlushObserver() {
+                @Override
+                public void onPhase(FlushPhase phase) {
+                    if (phase == FlushPhase.SWAPPED) flushes.incrementAndGet();
+                }
+            };
     private final List<Survivor> survivors = new ArrayList<>();
     private final Set<RowId> deleted = new HashSet<>();
     private final List<Long> nanos = new ArrayList<>();
@@ -60,7 +66,9 @@ class InterleavedWriteSearchIT {
         alternate(EmbeddingSet.sample(), "FLAT-L2", 500);
     }
 
-    /** {@link HnswRowsIT} covers the same behavior in the default test run, with shorter vectors. */
+    /**
+     * {@link HnswRowsIT} covers the same behavior in the default test run, with shorter vectors.
+     */
     @Test
     @Tag("long")
     void everySearchSeesEveryWriteOfTheSampleOnHnsw() throws IOException {
@@ -88,40 +96,62 @@ class InterleavedWriteSearchIT {
     private void alternate(EmbeddingSet set, String mode, int rounds) throws IOException {
         exact = mode.startsWith("FLAT");
         var defaults = EngineSettings.of(directory).withCheckpointInterval(Duration.ofSeconds(1));
-        EngineSettings settings = rounds < 1_000 ? defaults.withFlushRows(20) : defaults; // otherwise each block's checkpoint would flush all rows before the threshold is reached
+        // Otherwise each block's checkpoint would flush all rows before the threshold is reached.
+        EngineSettings settings = rounds < 1_000 ? defaults.withFlushRows(20) : defaults;
         try (var engine = new TestEngine(settings, flushCounter)) {
             CollectionId id = engine.create("c", EmbeddingSet.DIMENSION, ElementType.FLOAT32);
             for (int at = 0; at < set.base().count(); at += 1_000) {
                 int to = Math.min(at + 1_000, set.base().count());
-                engine.write(id, new RowBatch(WriteKind.ADD, set.rows(at, to), null, FieldBlock.NONE));
+                engine.write(
+                        id, new RowBatch(WriteKind.ADD, set.rows(at, to), null, FieldBlock.NONE));
             }
             engine.setIndex(id, mode, false);
             engine.engine().indexBuilt(id).join();
             engine.engine().checkpoint();
 
-            for (int i = 0; i < Math.min(rounds, WARM_UP_MAX); i++) measure(engine, id, set, i); // warms up the JIT and builds the quantized vectors
+            // Warms up the JIT and builds the quantized vectors.
+            for (int i = 0; i < Math.min(rounds, WARM_UP_MAX); i++) measure(engine, id, set, i);
             flushes.set(0);
-            // Each block is compared with idle searches just before it, because the load on the machine changes within minutes.
+            // Each block is compared with idle searches just before it, because the load on the
+            // machine changes within minutes.
             var idle = new double[BLOCKS];
             var busy = new double[BLOCKS];
             for (int block = 0; block < BLOCKS; block++) {
                 engine.engine().checkpoint();
                 nanos.clear();
-                for (int i = 0; i < Math.min(rounds / BLOCKS, IDLE_SEARCHES_MAX); i++) measure(engine, id, set, i);
+                for (int i = 0; i < Math.min(rounds / BLOCKS, IDLE_SEARCHES_MAX); i++) {
+                    measure(engine, id, set, i);
+                }
                 idle[block] = p50Millis();
                 nanos.clear();
-                for (int round = rounds * block / BLOCKS; round < rounds * (block + 1) / BLOCKS; round++) {
+                for (int round = rounds * block / BLOCKS;
+                        round < rounds * (block + 1) / BLOCKS;
+                        round++) {
                     alternate(engine, id, RowId.of(FIRST + round), round);
                     measure(engine, id, set, round);
                 }
                 busy[block] = p50Millis();
             }
-            double[] ratios = IntStream.range(0, BLOCKS).mapToDouble(block -> busy[block] / idle[block]).sorted().toArray();
+            double[] ratios =
+                    IntStream.range(0, BLOCKS)
+                            .mapToDouble(block -> busy[block] / idle[block])
+                            .sorted()
+                            .toArray();
             System.out.printf(
-                    "%s, %,d rows, %,d rounds: p50 of a search %.3f ms, idle %.3f ms, ratio %.2f (%.2f to %.2f); %d flushes%n",
-                    mode, set.base().count(), rounds, median(busy), median(idle), median(ratios), ratios[0], ratios[BLOCKS - 1], flushes.get());
+                    "%s, %,d rows, %,d rounds: p50 of a search %.3f ms, idle %.3f ms, ratio %.2f"
+                            + " (%.2f to %.2f); %d flushes%n",
+                    mode,
+                    set.base().count(),
+                    rounds,
+                    median(busy),
+                    median(idle),
+                    median(ratios),
+                    ratios[0],
+                    ratios[BLOCKS - 1],
+                    flushes.get());
             assertThat(flushes.get()).isPositive();
-            assertThat(engine.engine().stats(id, false).live()).isEqualTo(set.base().count() + survivors.size());
+            assertThat(engine.engine().stats(id, false).live())
+                    .isEqualTo(set.base().count() + survivors.size());
         }
     }
 
@@ -143,7 +173,8 @@ class InterleavedWriteSearchIT {
         }
         assertThat(containsVector(engine, id, first)).isFalse();
         assertThat(containsVector(engine, id, second)).isEqualTo(round % 4 == 0);
-        // Check an older row, which is flushed or being flushed. HNSW may miss a row that is far from all others.
+        // Check an older row, which is flushed or being flushed. HNSW may miss a row that is far
+        // from all others.
         Survivor other = survivors.get(random.nextInt(survivors.size()));
         if (exact) assertThat(nearest(engine, id, other.vector)).isEqualTo(other.row);
         assertThat(engine.engine().hasRow(id, other.row)).isTrue();
@@ -181,7 +212,9 @@ class InterleavedWriteSearchIT {
         return nanos.stream().sorted().skip(nanos.size() / 2).findFirst().orElseThrow() / 1e6;
     }
 
-    /** Returns a random unit vector. It is far from all other rows, so its own row is the nearest. */
+    /**
+     * Returns a random unit vector. It is far from all other rows, so its own row is the nearest.
+     */
     private float[] randomUnitVector() {
         var vector = new float[EmbeddingSet.DIMENSION];
         double squares = 0;

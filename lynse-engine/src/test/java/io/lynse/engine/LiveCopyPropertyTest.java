@@ -3,6 +3,7 @@ package io.lynse.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -29,6 +30,12 @@ import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.WriteRows;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,13 +63,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Copies a data directory block by block, with the files in random order, while rows are written, flushed, merged and committed, the log is trimmed, and collections are created and dropped. The copy must open at an LSN no older than the last write acknowledged when the checkpoint returned, and contain exactly the state at that LSN. Only a collection that was dropped during the copy may be unavailable.
+ * Copies a data directory block by block, with the files in random order, while rows are written,
+ * flushed, merged and committed, the log is trimmed, and collections are created and dropped. The
+ * copy must open at an LSN no older than the last write acknowledged when the checkpoint returned,
+ * and contain exactly the state at that LSN. Only a collection that was dropped during the copy may
+ * be unavailable.
  *
  * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}.
  */
@@ -71,13 +78,14 @@ class LiveCopyPropertyTest {
     private static final int BLOCK_BYTES = 16 << 10;
     private static final int WARM_UP = 150;
     private static final int WRITES_PER_FILE = 3;
-    private static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
+    private static final LogSettings SMALL_SEGMENTS =
+            new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
 
     /** An acknowledged entry and its effect on the model. */
-    private record AcknowledgedEntry(Lsn lsn, Consumer<Map<CollectionId, NaiveCollection>> effect) {}
+    private record AcknowledgedEntry(
+            Lsn lsn, Consumer<Map<CollectionId, NaiveCollection>> effect) {}
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final List<AcknowledgedEntry> history = Collections.synchronizedList(new ArrayList<>());
     private final List<CollectionId> alive = new ArrayList<>();
@@ -100,10 +108,18 @@ class LiveCopyPropertyTest {
         random = new Random(seed);
         copyRandom = new Random(seed + 1000);
         Path node = temporary.resolve("node");
-        var settings = EngineSettings.of(node).withFlushRows(5 + random.nextInt(30)).withCheckpointInterval(Duration.ofMillis(5));
+        var settings =
+                EngineSettings.of(node)
+                        .withFlushRows(5 + random.nextInt(30))
+                        .withCheckpointInterval(Duration.ofMillis(5));
         boolean member = random.nextInt(3) == 0;
-        try (Engine engine = TestEngine.open(settings, SMALL_SEGMENTS); ExecutorService threads = Executors.newSingleThreadExecutor()) {
-            apply(engine, EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build(), model -> {});
+        try (Engine engine = TestEngine.open(settings, SMALL_SEGMENTS);
+                ExecutorService threads = Executors.newSingleThreadExecutor()) {
+            apply(
+                    engine,
+                    EntryType.CREATE_DATABASE,
+                    CreateDatabase.newBuilder().setDatabase("db").build(),
+                    model -> {});
             if (member) engine.log().setCommitRule(new CommitRule.WhenReplicated());
             Future<?> writer = threads.submit(() -> write(engine));
             try {
@@ -125,7 +141,9 @@ class LiveCopyPropertyTest {
     private void awaitWrites(int more, Future<?> writer) {
         int wanted = history.size() + more;
         while (history.size() < wanted) {
-            if (writer.isDone()) throw new AssertionError("the writer stopped early", cause(writer));
+            if (writer.isDone()) {
+                throw new AssertionError("the writer stopped early", cause(writer));
+            }
             LockSupport.parkNanos(100_000); // yields the CPU to the writer
         }
     }
@@ -155,68 +173,115 @@ class LiveCopyPropertyTest {
     }
 
     private void create(Engine engine) {
-        var create = CreateCollection.newBuilder().setDatabase("db").setCollection("c" + names++).setDimension(3).build();
-        var created = (ApplyResult.CollectionChanged) apply(engine, EntryType.CREATE_COLLECTION, create, null);
+        var create =
+                CreateCollection.newBuilder()
+                        .setDatabase("db")
+                        .setCollection("c" + names++)
+                        .setDimension(3)
+                        .build();
+        var created =
+                (ApplyResult.CollectionChanged)
+                        apply(engine, EntryType.CREATE_COLLECTION, create, null);
         CollectionId id = created.info().id();
         alive.add(id);
-        history.add(new AcknowledgedEntry(acknowledged, model -> model.put(id, new NaiveCollection())));
+        history.add(
+                new AcknowledgedEntry(acknowledged, model -> model.put(id, new NaiveCollection())));
     }
 
     private void drop(Engine engine) {
         CollectionId id = alive.remove(random.nextInt(alive.size()));
         dropped.add(id);
-        apply(engine, EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(id.value()).build(), model -> model.remove(id));
+        apply(
+                engine,
+                EntryType.DROP_COLLECTION,
+                DropCollection.newBuilder().setCollectionId(id.value()).build(),
+                model -> model.remove(id));
     }
 
     private void upsert(Engine engine) {
         CollectionId id = alive.get(random.nextInt(alive.size()));
         long[] ids = random.longs(1 + random.nextInt(20), 0, 300).distinct().toArray();
         var vectors = new float[ids.length][];
-        for (int row = 0; row < ids.length; row++) vectors[row] = new float[] {random.nextInt(1000), random.nextInt(1000), ids[row]};
-        var batch = new RowBatch(WriteKind.UPSERT, Vectors.of(vectors), Ids.of(ids), FieldBlock.NONE);
+        for (int row = 0; row < ids.length; row++) {
+            vectors[row] = new float[] {random.nextInt(1000), random.nextInt(1000), ids[row]};
+        }
+        var batch =
+                new RowBatch(WriteKind.UPSERT, Vectors.of(vectors), Ids.of(ids), FieldBlock.NONE);
         WriteRows rows = Wire.writeRows(id, batch, clock++, TestEngine.writeId().toByteArray());
         long stamp = rows.getStamps().getClock();
-        apply(engine, EntryType.WRITE_ROWS, rows, model -> {
-            for (int row = 0; row < ids.length; row++) {
-                collectionIn(model, id).upsert(RowId.of(ids[row]), vectors[row], null, new OrderStamp(stamp, row));
-            }
-        });
+        apply(
+                engine,
+                EntryType.WRITE_ROWS,
+                rows,
+                model -> {
+                    for (int row = 0; row < ids.length; row++) {
+                        collectionIn(model, id)
+                                .upsert(
+                                        RowId.of(ids[row]),
+                                        vectors[row],
+                                        null,
+                                        new OrderStamp(stamp, row));
+                    }
+                });
     }
 
     private void mark(Engine engine) {
         CollectionId id = alive.get(random.nextInt(alive.size()));
         long[] ids = random.longs(1 + random.nextInt(10), 0, 300).distinct().toArray();
         boolean deleted = random.nextInt(3) > 0;
-        var mark = MarkRows.newBuilder().setCollectionId(id.value()).setIds(Wire.ids(Ids.of(ids))).setDeleted(deleted);
-        apply(engine, EntryType.MARK_ROWS, mark.build(), model -> {
-            for (long row : ids) collectionIn(model, id).mark(RowId.of(row), deleted);
-        });
+        var mark =
+                MarkRows.newBuilder()
+                        .setCollectionId(id.value())
+                        .setIds(Wire.ids(Ids.of(ids)))
+                        .setDeleted(deleted);
+        apply(
+                engine,
+                EntryType.MARK_ROWS,
+                mark.build(),
+                model -> {
+                    for (long row : ids) collectionIn(model, id).mark(RowId.of(row), deleted);
+                });
     }
 
-    private static NaiveCollection collectionIn(Map<CollectionId, NaiveCollection> model, CollectionId id) {
+    private static NaiveCollection collectionIn(
+            Map<CollectionId, NaiveCollection> model, CollectionId id) {
         return Objects.requireNonNull(model.get(id));
     }
 
     /** Appends and commits an entry as the primary of a shard group does. */
-    private static CompletableFuture<ApplyResult> appendAsPrimary(ReplicatedLog log, ParsedEntry entry) {
+    private static CompletableFuture<ApplyResult> appendAsPrimary(
+            ReplicatedLog log, ParsedEntry entry) {
         Lsn lsn = log.lastLsn().next();
-        CompletableFuture<ApplyResult> applied = log.append(lsn, TestEngine.EPOCH, log.admit(entry));
+        CompletableFuture<ApplyResult> applied =
+                log.append(lsn, TestEngine.EPOCH, log.admit(entry));
         log.requestSync();
         log.commitUpTo(lsn);
         return applied;
     }
 
     private ApplyResult.Result apply(
-            Engine engine, EntryType type, MessageLite message, @Nullable Consumer<Map<CollectionId, NaiveCollection>> effect) {
-        ParsedEntry entry = EntryDecoder.parse(type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
-        ApplyResult applied = (engine.log().rule() instanceof CommitRule.WhenReplicated ? appendAsPrimary(engine.log(), entry) : engine.submit(TestEngine.EPOCH, entry)).join();
+            Engine engine,
+            EntryType type,
+            MessageLite message,
+            @Nullable Consumer<Map<CollectionId, NaiveCollection>> effect) {
+        ParsedEntry entry =
+                EntryDecoder.parse(
+                        type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
+        ApplyResult applied =
+                (engine.log().rule() instanceof CommitRule.WhenReplicated
+                                ? appendAsPrimary(engine.log(), entry)
+                                : engine.submit(TestEngine.EPOCH, entry))
+                        .join();
         assertThat(applied.result()).isNotInstanceOf(ApplyResult.Rejected.class);
         acknowledged = applied.lsn();
         if (effect != null) history.add(new AcknowledgedEntry(applied.lsn(), effect));
         return applied.result();
     }
 
-    /** Copies like {@code cp -r}, but in random order. Each directory is listed when it is reached, and writes continue between files and blocks. */
+    /**
+     * Copies like {@code cp -r}, but in random order. Each directory is listed when it is reached,
+     * and writes continue between files and blocks.
+     */
     private void copy(Path from, Path to, Future<?> writer) throws IOException {
         Files.createDirectories(to);
         List<Path> entries;
@@ -228,15 +293,22 @@ class LiveCopyPropertyTest {
         Collections.shuffle(entries, copyRandom);
         for (Path entry : entries) {
             Path target = to.resolve(entry.getFileName().toString());
-            if (copyRandom.nextInt(3) == 0) awaitWrites(copyRandom.nextInt(WRITES_PER_FILE), writer);
-            if (Files.isDirectory(entry)) copy(entry, target, writer);
-            else copyFile(entry, target, writer);
+            if (copyRandom.nextInt(3) == 0) {
+                awaitWrites(copyRandom.nextInt(WRITES_PER_FILE), writer);
+            }
+            if (Files.isDirectory(entry)) {
+                copy(entry, target, writer);
+            } else {
+                copyFile(entry, target, writer);
+            }
         }
     }
 
     private void copyFile(Path from, Path to, Future<?> writer) throws IOException {
         try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel out = FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                FileChannel out =
+                        FileChannel.open(
+                                to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
             while (in.read(block.clear()) > 0) {
                 block.flip();
@@ -249,21 +321,35 @@ class LiveCopyPropertyTest {
     }
 
     private void compare(Path copy, Lsn before, boolean member, Set<CollectionId> droppedSince) {
-        for (int opening = 0; opening < 2; opening++) { // the first open converts the backup into a regular data directory
+        // The first open converts the backup into a regular data directory.
+        for (int opening = 0; opening < 2; opening++) {
             try (Engine engine = TestEngine.open(EngineSettings.of(copy), SMALL_SEGMENTS)) {
                 Lsn lsn = engine.appliedLsn();
                 if (opening == 0) assertThat(lsn).isGreaterThanOrEqualTo(before);
-                assertThat(engine.log().rule()).isEqualTo(member ? new CommitRule.WhenReplicated() : new CommitRule.WhenDurable());
-                var model = new TreeMap<CollectionId, NaiveCollection>(Comparator.comparingLong(CollectionId::value));
+                assertThat(engine.log().rule())
+                        .isEqualTo(
+                                member
+                                        ? new CommitRule.WhenReplicated()
+                                        : new CommitRule.WhenDurable());
+                var model =
+                        new TreeMap<CollectionId, NaiveCollection>(
+                                Comparator.comparingLong(CollectionId::value));
                 for (AcknowledgedEntry done : List.copyOf(history)) {
                     if (done.lsn.compareTo(lsn) <= 0) done.effect.accept(model);
                 }
-                assertThat(engine.catalog().collections()).extracting(info -> info.id()).containsExactlyInAnyOrderElementsOf(model.keySet());
-                model.forEach((id, expected) -> {
-                    if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
-                    assertSameRows(engine.read(id, new RowSelection.Head(1000), true, false), expected.inOrder());
-                    assertSameRows(engine.read(id, new RowSelection.Deleted(), true, false), expected.deleted());
-                });
+                assertThat(engine.catalog().collections())
+                        .extracting(info -> info.id())
+                        .containsExactlyInAnyOrderElementsOf(model.keySet());
+                model.forEach(
+                        (id, expected) -> {
+                            if (droppedSince.contains(id) && isUnavailable(engine, id)) return;
+                            assertSameRows(
+                                    engine.read(id, new RowSelection.Head(1000), true, false),
+                                    expected.inOrder());
+                            assertSameRows(
+                                    engine.read(id, new RowSelection.Deleted(), true, false),
+                                    expected.deleted());
+                        });
             }
         }
     }
@@ -278,7 +364,10 @@ class LiveCopyPropertyTest {
     }
 
     private static void assertSameRows(Rows rows, List<NaiveCollection.Row> expected) {
-        assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
-        for (int i = 0; i < expected.size(); i++) assertThat(rows.vectors().row(i)).isEqualTo(expected.get(i).vector());
+        assertThat(rows.ids().toList())
+                .isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
+        for (int i = 0; i < expected.size(); i++) {
+            assertThat(rows.vectors().row(i)).isEqualTo(expected.get(i).vector());
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.model.CollectionId;
 import io.lynse.model.RowBatch;
@@ -25,24 +26,28 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what retains the log of a running engine that takes ten automatic checkpoints per second. */
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tests what retains the log of a running engine that takes ten automatic checkpoints per second.
+ */
 class LogRetentionIT {
 
     private static final CollectionId COLLECTION = new CollectionId(1);
     private static final NodeId FOLLOWER = new NodeId("follower");
-    private static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
+    private static final LogSettings SMALL_SEGMENTS =
+            new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final AtomicLong free = new AtomicLong(Long.MAX_VALUE / 2);
     private Engine engine;
@@ -52,7 +57,14 @@ class LogRetentionIT {
     void open() {
         engine = openEngine(RetentionLimits.DEFAULT);
         apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("d").build());
-        apply(EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setDatabase("d").setCollection("c").setCollectionId(1).setDimension(256).build());
+        apply(
+                EntryType.CREATE_COLLECTION,
+                CreateCollection.newBuilder()
+                        .setDatabase("d")
+                        .setCollection("c")
+                        .setCollectionId(1)
+                        .setDimension(256)
+                        .build());
     }
 
     @AfterEach
@@ -66,7 +78,8 @@ class LogRetentionIT {
         Lsn covered = writeAndAwaitCheckpoint();
         assertThat(engine.log().firstLsn()).isEqualTo(new Lsn(1));
         assertThat(oldestClaim()).isEqualTo(new RetentionClaim.Follower(FOLLOWER, new Lsn(1)));
-        engine.log().updateFollowerLsn(FOLLOWER, covered); // no more writes follow: the confirmation alone must release the log
+        // No more writes follow: the confirmation alone must release the log.
+        engine.log().updateFollowerLsn(FOLLOWER, covered);
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         await().until(() -> engine.health().retainedLog().bytes() < 512 << 10);
     }
@@ -87,7 +100,9 @@ class LogRetentionIT {
         free.set(40 << 20);
         await().until(() -> engine.health().disk().level() == DiskLevel.LOW);
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
-        assertThat(engine.health().retainedLog().expired()).extracting(RetainedRange.Hold::claim).containsExactly(new RetentionClaim.Follower(FOLLOWER, new Lsn(1)));
+        assertThat(engine.health().retainedLog().expired())
+                .extracting(RetainedRange.Hold::claim)
+                .containsExactly(new RetentionClaim.Follower(FOLLOWER, new Lsn(1)));
     }
 
     @Test
@@ -99,7 +114,9 @@ class LogRetentionIT {
         Lsn covered = writeAndAwaitCheckpoint();
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         assertThat(pinned).isLessThan(covered);
-        assertThat(directory.resolve(PinnedCheckpoint.FILE)).as("a stale pin file would corrupt a later backup").doesNotExist();
+        assertThat(directory.resolve(PinnedCheckpoint.FILE))
+                .as("a stale pin file would corrupt a later backup")
+                .doesNotExist();
     }
 
     @Test
@@ -116,36 +133,60 @@ class LogRetentionIT {
         Lsn pinned = engine.checkpoint();
         Lsn covered = writeAndAwaitCheckpoint();
         assertThat(engine.log().firstLsn()).isLessThanOrEqualTo(pinned.next());
-        free.set(2 << 20); // drops from ample space to under a quarter of the hard watermark between two checks
+        // Drops from ample space to under a quarter of the hard watermark between two checks.
+        free.set(2 << 20);
         await().until(() -> engine.log().firstLsn().value() > covered.value() / 2);
         assertThat(directory.resolve(PinnedCheckpoint.FILE)).doesNotExist();
         assertThat(engine.health().disk().isExhausted()).isTrue();
     }
 
     private Engine openEngine(RetentionLimits limits) {
-        DiskSpace disk = new DiskSpace() {
-            @Override
-            public long freeBytes() {
-                return free.get();
-            }
+        DiskSpace disk =
+                new DiskSpace() {
+                    @Override
+                    public long freeBytes() {
+                        return free.get();
+                    }
 
-            @Override
-            public long totalBytes() {
-                return Long.MAX_VALUE / 2;
-            }
-        };
-        EngineSettings settings = EngineSettings.of(directory).withCheckpointInterval(Duration.ofMillis(100)).withWatermarks(new Watermarks(50 << 20, 10 << 20));
-        return Engine.open(settings.withRetention(limits), SMALL_SEGMENTS, FlushObserver.NONE, disk);
+                    @Override
+                    public long totalBytes() {
+                        return Long.MAX_VALUE / 2;
+                    }
+                };
+        EngineSettings settings =
+                EngineSettings.of(directory)
+                        .withCheckpointInterval(Duration.ofMillis(100))
+                        .withWatermarks(new Watermarks(50 << 20, 10 << 20));
+        return Engine.open(
+                settings.withRetention(limits), SMALL_SEGMENTS, FlushObserver.NONE, disk);
     }
 
     /** Writes 1 MB, waits until a checkpoint covers it, and returns the last LSN. */
     private Lsn writeAndAwaitCheckpoint() {
         for (int i = 0; i < 100; i++) {
-            var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[10][256]), null, FieldBlock.NONE);
-            apply(EntryType.WRITE_ROWS, Wire.writeRows(COLLECTION, batch, (1 + rows++) << 16, TestEngine.writeId().toByteArray()));
+            var batch =
+                    new RowBatch(
+                            WriteKind.ADD, Vectors.of(new float[10][256]), null, FieldBlock.NONE);
+            apply(
+                    EntryType.WRITE_ROWS,
+                    Wire.writeRows(
+                            COLLECTION,
+                            batch,
+                            (1 + rows++) << 16,
+                            TestEngine.writeId().toByteArray()));
         }
         Lsn last = engine.lastLsn();
-        await().atMost(Duration.ofMinutes(1)).until(() -> engine.health().retainedLog().holds().stream().anyMatch(hold -> hold.claim().equals(new RetentionClaim.Checkpoint(last.next()))));
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                engine.health().retainedLog().holds().stream()
+                                        .anyMatch(
+                                                hold ->
+                                                        hold.claim()
+                                                                .equals(
+                                                                        new RetentionClaim
+                                                                                .Checkpoint(
+                                                                                last.next()))));
         return last;
     }
 
@@ -154,7 +195,14 @@ class LogRetentionIT {
     }
 
     private void apply(EntryType type, MessageLite message) {
-        ApplyResult.Result result = engine.submit(TestEngine.EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join().result();
+        ApplyResult.Result result =
+                engine.submit(
+                                TestEngine.EPOCH,
+                                type.getNumber(),
+                                1,
+                                message.toByteString().asReadOnlyByteBuffer())
+                        .join()
+                        .result();
         assertThat(result).isNotInstanceOf(ApplyResult.Rejected.class);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -24,23 +25,24 @@ import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the log operations that the replication shell uses for locally originated entries. */
 class MemberLogIT {
 
     private record Notification(long lsn, WriteId id, boolean cached) {}
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private TestEngine node;
     private ReplicatedLog log;
@@ -53,7 +55,8 @@ class MemberLogIT {
         collection = node.create("c");
         log = node.engine().log();
         log.setCommitRule(new CommitRule.WhenReplicated());
-        log.setAppliedListener((lsn, id, cached) -> notifications.add(new Notification(lsn.value(), id, cached)));
+        log.setAppliedListener(
+                (lsn, id, cached) -> notifications.add(new Notification(lsn.value(), id, cached)));
     }
 
     @AfterEach
@@ -78,15 +81,20 @@ class MemberLogIT {
         assertThat(twice.join()).isEqualTo(once.join());
         assertThat(log.duplicateResult(entry)).isCompletedWithValue(once.join());
         await().until(() -> notifications.size() == 2);
-        assertThat(notifications).containsExactly(new Notification(first, entry.decoded().writeId(), true), new Notification(first + 1, entry.decoded().writeId(), true));
+        assertThat(notifications)
+                .containsExactly(
+                        new Notification(first, entry.decoded().writeId(), true),
+                        new Notification(first + 1, entry.decoded().writeId(), true));
     }
 
     /** A write that bypassed the protocol would belong to no epoch and reach no other member. */
     @Test
     void memberRejectsDirectSubmit() {
         Lsn last = log.lastLsn();
-        assertThat(node.engine().submit(TestEngine.EPOCH, rows(collection, 1))).failsWithin(Duration.ofSeconds(30))
-                .withThrowableThat().withMessageContaining("member of a shard group");
+        assertThat(node.engine().submit(TestEngine.EPOCH, rows(collection, 1)))
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withMessageContaining("member of a shard group");
         assertThat(log.lastLsn()).isEqualTo(last);
     }
 
@@ -98,25 +106,41 @@ class MemberLogIT {
         log.commitUpTo(log.lastLsn());
         assertThat(early.join().result()).isInstanceOf(ApplyResult.Rejected.class);
         await().until(() -> !notifications.isEmpty());
-        assertThat(notifications).containsExactly(new Notification(log.lastLsn().value(), entry.decoded().writeId(), false));
+        assertThat(notifications)
+                .containsExactly(
+                        new Notification(log.lastLsn().value(), entry.decoded().writeId(), false));
         assertThat(log.duplicateResult(entry)).isNull();
     }
 
     @Test
     void notifiesListenerOfReplicatedEntries() {
         ParsedEntry entry = rows(collection, 1);
-        log.append(log.lastLsn().next(), TestEngine.EPOCH, entry.type(), entry.version(), entry.payload());
+        log.append(
+                log.lastLsn().next(),
+                TestEngine.EPOCH,
+                entry.type(),
+                entry.version(),
+                entry.payload());
         log.sync(log.lastLsn()).join();
         log.commitUpTo(log.lastLsn());
         await().until(() -> !notifications.isEmpty());
-        assertThat(notifications).containsExactly(new Notification(log.lastLsn().value(), entry.decoded().writeId(), true));
+        assertThat(notifications)
+                .containsExactly(
+                        new Notification(log.lastLsn().value(), entry.decoded().writeId(), true));
     }
 
     @Test
     void rejectsAppendAtWrongLsn() {
         try (AdmittedEntry admitted = log.admit(rows(collection, 1))) {
-            assertThatThrownBy(() -> log.append(log.lastLsn(), TestEngine.EPOCH, admitted)).isInstanceOf(IllegalStateException.class);
-            assertThatThrownBy(() -> log.append(log.lastLsn().next().next(), TestEngine.EPOCH, admitted)).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> log.append(log.lastLsn(), TestEngine.EPOCH, admitted))
+                    .isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(
+                            () ->
+                                    log.append(
+                                            log.lastLsn().next().next(),
+                                            TestEngine.EPOCH,
+                                            admitted))
+                    .isInstanceOf(IllegalStateException.class);
         }
     }
 
@@ -125,26 +149,43 @@ class MemberLogIT {
         Lsn next = log.lastLsn().next();
         CompletableFuture<ApplyResult> truncated = append(rows(collection, 1));
         log.truncateFrom(next);
-        assertThatThrownBy(truncated::join).cause()
-                .isInstanceOfSatisfying(LynseException.class, unknown -> assertThat(unknown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+        assertThatThrownBy(truncated::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        unknown ->
+                                assertThat(unknown.error())
+                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
     }
 
     @Test
     void closingAdmittedEntryReleasesCapacity() {
         ParsedEntry large = rows(collection, 1000);
-        for (int i = 0; i < 1000; i++) log.admit(large).close(); // the total far exceeds the queue budget
+        // The total far exceeds the queue budget.
+        for (int i = 0; i < 1000; i++) log.admit(large).close();
         assertThat(append(large)).isNotDone();
     }
 
     private CompletableFuture<ApplyResult> append(ParsedEntry entry) {
-        CompletableFuture<ApplyResult> applied = log.append(log.lastLsn().next(), new Epoch(TestEngine.EPOCH.value()), log.admit(entry));
+        CompletableFuture<ApplyResult> applied =
+                log.append(
+                        log.lastLsn().next(),
+                        new Epoch(TestEngine.EPOCH.value()),
+                        log.admit(entry));
         log.requestSync();
         return applied;
     }
 
     private static ParsedEntry rows(CollectionId collection, int count) {
-        var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[count][100]), new Ids.Range(1, count), FieldBlock.NONE);
-        MessageLite message = Wire.writeRows(collection, batch, 1, TestEngine.writeId().toByteArray());
-        return EntryDecoder.parse(EntryType.WRITE_ROWS_VALUE, 1, message.toByteString().asReadOnlyByteBuffer());
+        var batch =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[count][100]),
+                        new Ids.Range(1, count),
+                        FieldBlock.NONE);
+        MessageLite message =
+                Wire.writeRows(collection, batch, 1, TestEngine.writeId().toByteArray());
+        return EntryDecoder.parse(
+                EntryType.WRITE_ROWS_VALUE, 1, message.toByteString().asReadOnlyByteBuffer());
     }
 }

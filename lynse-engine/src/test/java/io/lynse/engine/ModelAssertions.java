@@ -8,6 +8,7 @@ import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.Rows;
 import io.lynse.model.index.Metric;
+
 import java.util.Comparator;
 import java.util.List;
 
@@ -16,28 +17,44 @@ final class ModelAssertions {
 
     private ModelAssertions() {}
 
-    static void assertMatches(Hits hits, NaiveCollection model, Metric metric, float[] query, Query.Options options) {
+    static void assertMatches(
+            Hits hits, NaiveCollection model, Metric metric, float[] query, Query.Options options) {
         record Scored(NaiveCollection.Row row, float score) {}
-        List<Scored> expected = model.live().stream()
-                .map(row -> new Scored(row, score(metric, query, row.vector())))
-                .filter(row -> options.threshold().isEmpty()
-                        || metric.compareScores(row.score, (float) options.threshold().getAsDouble()) <= 0)
-                .sorted(((Comparator<Scored>) (a, b) -> metric.compareScores(a.score, b.score)).thenComparing(row -> row.row.id(), RowId.ORDER))
-                .limit(options.k())
-                .toList();
-        assertThat(hits.ids().toList()).isEqualTo(expected.stream().map(row -> row.row.id()).toList());
+        List<Scored> expected =
+                model.live().stream()
+                        .map(row -> new Scored(row, score(metric, query, row.vector())))
+                        .filter(
+                                row ->
+                                        options.threshold().isEmpty()
+                                                || metric.compareScores(
+                                                                row.score,
+                                                                (float)
+                                                                        options.threshold()
+                                                                                .getAsDouble())
+                                                        <= 0)
+                        .sorted(
+                                ((Comparator<Scored>)
+                                                (a, b) -> metric.compareScores(a.score, b.score))
+                                        .thenComparing(row -> row.row.id(), RowId.ORDER))
+                        .limit(options.k())
+                        .toList();
+        assertThat(hits.ids().toList())
+                .isEqualTo(expected.stream().map(row -> row.row.id()).toList());
         assertThat(hits.scores()).hasSize(expected.size());
         assertThat(hits.fields().isNone()).isEqualTo(!options.withFields() || expected.isEmpty());
         for (int i = 0; i < expected.size(); i++) {
             assertThat(hits.scores()[i]).isEqualTo(expected.get(i).score);
-            if (options.withFields()) assertThat(hits.fields().get(i)).isEqualTo(expected.get(i).row.fields());
+            if (options.withFields()) {
+                assertThat(hits.fields().get(i)).isEqualTo(expected.get(i).row.fields());
+            }
         }
     }
 
     /** Compares rows including their vectors and fields. */
     static void assertMatches(Rows rows, List<NaiveCollection.Row> expected) {
         assertThat(rows.vectors().count()).isEqualTo(expected.size());
-        assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
+        assertThat(rows.ids().toList())
+                .isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
         for (int i = 0; i < expected.size(); i++) {
             assertThat(rows.vectors().row(i)).isEqualTo(expected.get(i).vector());
             assertThat(rows.fields().get(i)).isEqualTo(expected.get(i).fields());
@@ -47,13 +64,20 @@ final class ModelAssertions {
 
     /** Compares only ids and stamps, and asserts that vectors and fields are absent. */
     static void assertIdsAndStampsMatch(Rows rows, List<NaiveCollection.Row> expected) {
-        assertThat(rows.ids().toList()).isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
-        assertThat(rows.stamps()).isEqualTo(expected.stream().map(NaiveCollection.Row::stamp).toArray(OrderStamp[]::new));
+        assertThat(rows.ids().toList())
+                .isEqualTo(expected.stream().map(NaiveCollection.Row::id).toList());
+        assertThat(rows.stamps())
+                .isEqualTo(
+                        expected.stream()
+                                .map(NaiveCollection.Row::stamp)
+                                .toArray(OrderStamp[]::new));
         assertThat(rows.vectors().count()).isZero();
         assertThat(rows.fields().isNone()).isTrue();
     }
 
-    /** Computes a metric directly from its definition, independently of the engine's implementation. */
+    /**
+     * Computes a metric directly from its definition, independently of the engine's implementation.
+     */
     static float score(Metric metric, float[] a, float[] b) {
         double products = 0;
         double squaresA = 0;
@@ -71,13 +95,17 @@ final class ModelAssertions {
             if (a[i] > 0.5f && b[i] > 0.5f) both++;
             if (a[i] > 0.5f || b[i] > 0.5f) either++;
         }
-        return (float) switch (metric) {
-            case IP -> products;
-            case L2 -> squares;
-            case COSINE -> squaresA * squaresB == 0 ? 1 : 1 - products / Math.sqrt(squaresA * squaresB);
-            case L1 -> absolute;
-            case JACCARD -> either == 0 ? 0 : 1 - (double) both / either;
-            default -> throw new AssertionError(metric);
-        };
+        return (float)
+                switch (metric) {
+                    case IP -> products;
+                    case L2 -> squares;
+                    case COSINE ->
+                            squaresA * squaresB == 0
+                                    ? 1
+                                    : 1 - products / Math.sqrt(squaresA * squaresB);
+                    case L1 -> absolute;
+                    case JACCARD -> either == 0 ? 0 : 1 - (double) both / either;
+                    default -> throw new AssertionError(metric);
+                };
     }
 }

@@ -8,11 +8,16 @@ import io.lynse.model.CollectionId;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.storage.dataset.StateChecksum;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+
 import org.apache.lucene.util.BytesRef;
 
-/** Compares the row checksum of the reference model with the one that the engine reports for a checksum entry. */
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Compares the row checksum of the reference model with the one that the engine reports for a
+ * checksum entry.
+ */
 final class ModelChecksum {
 
     private ModelChecksum() {}
@@ -22,14 +27,21 @@ final class ModelChecksum {
         ReplicatedLog log = engine.log();
         log.setChecksumListener((lsn, sum) -> reported.complete(sum));
         log.appendChecksumEntry(log.lastLsn().next(), TestEngine.EPOCH);
-        assertThat(reported.orTimeout(60, TimeUnit.SECONDS).join().collections()).containsEntry(id, of(model));
+        assertThat(reported.orTimeout(60, TimeUnit.SECONDS).join().collections())
+                .containsEntry(id, of(model));
     }
 
     private static RowChecksum of(NaiveCollection model) {
         long sum = 0;
         for (NaiveCollection.Row row : model.rows.values()) {
-            long hash = RowHash.of(RowKey.of(row.id()), row.vector(), new BytesRef(row.fields().encoded()));
-            sum += RowHash.ofState(hash, row.stamp().clock(), row.stamp().position(), row.deleted());
+            long hash =
+                    RowHash.of(
+                            RowKey.of(row.id()),
+                            row.vector(),
+                            new BytesRef(row.fields().encoded()));
+            sum +=
+                    RowHash.ofState(
+                            hash, row.stamp().clock(), row.stamp().position(), row.deleted());
         }
         return new RowChecksum(model.rows.size(), sum);
     }

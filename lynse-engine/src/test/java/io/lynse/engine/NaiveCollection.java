@@ -3,18 +3,21 @@ package io.lynse.engine;
 import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
 import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The reference model of a collection: a plain map that is scanned in full. */
 public final class NaiveCollection {
 
     public record Row(RowId id, float[] vector, Fields fields, OrderStamp stamp, boolean deleted) {}
 
-    private static final Comparator<Row> BY_STAMP = Comparator.comparing(Row::stamp).thenComparing(Row::id, RowId.ORDER);
+    private static final Comparator<Row> BY_STAMP =
+            Comparator.comparing(Row::stamp).thenComparing(Row::id, RowId.ORDER);
 
     public final Map<RowId, Row> rows = new LinkedHashMap<>();
     public long rowsEver;
@@ -38,18 +41,27 @@ public final class NaiveCollection {
     public void insert(RowId id, float[] vector, @Nullable Fields fields, OrderStamp stamp) {
         rows.put(id, new Row(id, vector, fields == null ? Fields.EMPTY : fields, stamp, false));
         rowsEver++;
-        if (id instanceof RowId.IntId(long value)) largestIntId = Math.max(largestIntId, value);
-        else holdsTextIds = true;
+        if (id instanceof RowId.IntId(long value)) {
+            largestIntId = Math.max(largestIntId, value);
+        } else {
+            holdsTextIds = true;
+        }
     }
 
     public void upsert(RowId id, float[] vector, @Nullable Fields fields, OrderStamp stamp) {
         Row old = rows.get(id);
-        if (old == null) insert(id, vector, fields, stamp);
-        else rows.put(id, new Row(id, vector, fields == null ? old.fields : fields, old.stamp, false));
+        if (old == null) {
+            insert(id, vector, fields, stamp);
+        } else {
+            rows.put(
+                    id,
+                    new Row(id, vector, fields == null ? old.fields : fields, old.stamp, false));
+        }
     }
 
     public void mark(RowId id, boolean deleted) {
-        rows.computeIfPresent(id, (same, row) -> new Row(id, row.vector, row.fields, row.stamp, deleted));
+        rows.computeIfPresent(
+                id, (same, row) -> new Row(id, row.vector, row.fields, row.stamp, deleted));
     }
 
     public long compact() {

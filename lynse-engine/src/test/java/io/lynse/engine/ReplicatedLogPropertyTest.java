@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -25,6 +26,11 @@ import io.lynse.storage.log.EpochEnd;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,21 +42,20 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares a member's log with a list under random local submits, replicated entries (whole and frame by frame), commits, truncations, epoch changes, restarts and kills. The applied entries must always be exactly the committed entries.
+ * Compares a member's log with a list under random local submits, replicated entries (whole and
+ * frame by frame), commits, truncations, epoch changes, restarts and kills. The applied entries
+ * must always be exactly the committed entries.
  *
- * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
+ * <p>The test name contains the seed. Reproduce a failure with {@code -Dlynse.seed=N}. {@code
+ * -Dlynse.engine.seeds=N} sets the number of seeds (default 4).
  */
 class ReplicatedLogPropertyTest {
 
     private static final int STEPS = 150;
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     /** One entry, which adds a row whose id and vector are both its number. */
     private record ModelEntry(long number, long epoch) {}
@@ -67,7 +72,9 @@ class ReplicatedLogPropertyTest {
 
     static LongStream seeds() {
         Long given = Long.getLong("lynse.seed");
-        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 4));
+        return given != null
+                ? LongStream.of(given)
+                : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 4));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -99,7 +106,9 @@ class ReplicatedLogPropertyTest {
                         assertPendingWritesResolved();
                         engine = Engine.open(settings(directory));
                     }
-                    case 20 -> { // simulate a kill: appended entries are durable, but applied ones are not flushed
+                    // Simulate a kill: appended entries are durable, but applied ones are not
+                    // flushed.
+                    case 20 -> {
                         engine.log().sync(engine.lastLsn()).join();
                         String copy = "copy" + copies++;
                         LiveCopy.of(temporary.resolve(directory), temporary.resolve(copy));
@@ -128,7 +137,13 @@ class ReplicatedLogPropertyTest {
     private void submit(Engine engine) {
         WriteRows rows = next();
         ReplicatedLog member = engine.log();
-        waiting.put(last(), member.append(member.lastLsn().next(), new Epoch(epoch), member.admit(EntryDecoder.parse(EntryType.WRITE_ROWS_VALUE, 1, bytes(rows)))));
+        waiting.put(
+                last(),
+                member.append(
+                        member.lastLsn().next(),
+                        new Epoch(epoch),
+                        member.admit(
+                                EntryDecoder.parse(EntryType.WRITE_ROWS_VALUE, 1, bytes(rows)))));
         member.requestSync();
     }
 
@@ -139,7 +154,14 @@ class ReplicatedLogPropertyTest {
             engine.log().append(lsn, new Epoch(epoch), EntryType.WRITE_ROWS_VALUE, 1, payload);
             return;
         }
-        try (EntryAppender entry = engine.log().begin(lsn, new Epoch(epoch), EntryType.WRITE_ROWS_VALUE, 1, payload.remaining())) {
+        try (EntryAppender entry =
+                engine.log()
+                        .begin(
+                                lsn,
+                                new Epoch(epoch),
+                                EntryType.WRITE_ROWS_VALUE,
+                                1,
+                                payload.remaining())) {
             int half = random.nextInt(payload.remaining());
             if (half > 0) entry.add(payload.slice(0, half));
             assertThat(entry.bytes()).isEqualTo(half);
@@ -155,7 +177,12 @@ class ReplicatedLogPropertyTest {
     private WriteRows next() {
         long number = numbers++;
         log.add(new ModelEntry(number, epoch));
-        var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {number}), Ids.of(number), FieldBlock.NONE);
+        var batch =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[] {number}),
+                        Ids.of(number),
+                        FieldBlock.NONE);
         return Wire.writeRows(collection, batch, 1 + number, TestEngine.writeId().toByteArray());
     }
 
@@ -163,7 +190,10 @@ class ReplicatedLogPropertyTest {
         long upTo = committed + random.nextLong(last() - committed + 1);
         engine.log().commitUpTo(new Lsn(upTo));
         committed = Math.max(committed, upTo);
-        if (random.nextInt(3) == 0) engine.log().commitUpTo(new Lsn(random.nextLong(committed + 1))); // a late, lower commit LSN changes nothing
+        // A late, lower commit LSN changes nothing.
+        if (random.nextInt(3) == 0) {
+            engine.log().commitUpTo(new Lsn(random.nextLong(committed + 1)));
+        }
     }
 
     private void truncate(Engine engine) {
@@ -178,16 +208,24 @@ class ReplicatedLogPropertyTest {
     }
 
     private void assertInvalidCallsRejected(Engine engine) {
-        assertThatThrownBy(() -> engine.log().commitUpTo(new Lsn(last() + 1))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> engine.log().truncateFrom(new Lsn(committed))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> engine.log().begin(new Lsn(last() + 2), new Epoch(epoch), 16, 1, 5)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> engine.log().begin(new Lsn(last()), new Epoch(epoch), 16, 1, 5)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> engine.log().commitUpTo(new Lsn(last() + 1)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> engine.log().truncateFrom(new Lsn(committed)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () -> engine.log().begin(new Lsn(last() + 2), new Epoch(epoch), 16, 1, 5))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> engine.log().begin(new Lsn(last()), new Epoch(epoch), 16, 1, 5))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private void assertPendingWritesResolved() {
         for (var each : waiting.entrySet()) {
-            if (each.getKey() <= committed) assertThat(each.getValue().join().lsn()).isEqualTo(new Lsn(each.getKey()));
-            else assertUnknown(each.getValue());
+            if (each.getKey() <= committed) {
+                assertThat(each.getValue().join().lsn()).isEqualTo(new Lsn(each.getKey()));
+            } else {
+                assertUnknown(each.getValue());
+            }
         }
         waiting.clear();
     }
@@ -196,29 +234,43 @@ class ReplicatedLogPropertyTest {
         assertThatThrownBy(result::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
-                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown ->
+                                assertThat(thrown.error())
+                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
     }
 
     private void compare(Engine engine) {
-        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> engine.appliedLsn().value() >= committed);
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> engine.appliedLsn().value() >= committed);
         assertThat(engine.lastLsn()).isEqualTo(new Lsn(last()));
         assertThat(engine.appliedLsn()).isEqualTo(new Lsn(committed));
         assertThat(engine.log().committedLsn()).isEqualTo(new Lsn(committed));
         for (var each = waiting.entrySet().iterator(); each.hasNext(); ) {
             var submitted = each.next();
             if (submitted.getKey() <= committed) {
-                assertThat(submitted.getValue().join().lsn()).isEqualTo(new Lsn(submitted.getKey()));
+                assertThat(submitted.getValue().join().lsn())
+                        .isEqualTo(new Lsn(submitted.getKey()));
                 each.remove();
             } else {
                 assertThat(submitted.getValue()).isNotDone();
             }
         }
-        List<Long> expected = log.subList(0, (int) (committed - base)).stream().map(ModelEntry::number).toList();
-        assertThat(engine.read(collection, new RowSelection.Head(STEPS), false, false).ids().toList())
+        List<Long> expected =
+                log.subList(0, (int) (committed - base)).stream().map(ModelEntry::number).toList();
+        assertThat(
+                        engine.read(collection, new RowSelection.Head(STEPS), false, false)
+                                .ids()
+                                .toList())
                 .extracting(Object::toString)
                 .containsExactlyElementsOf(expected.stream().map(Object::toString).toList());
         List<EpochEnd> epochs = engine.log().epochs();
-        if (!log.isEmpty()) assertThat(epochs.getLast()).isEqualTo(new EpochEnd(new Epoch(log.getLast().epoch()), new Lsn(last())));
+        if (!log.isEmpty()) {
+            assertThat(epochs.getLast())
+                    .isEqualTo(new EpochEnd(new Epoch(log.getLast().epoch()), new Lsn(last())));
+        }
     }
 
     private static ByteBuffer bytes(MessageLite message) {

@@ -5,6 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,10 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The scrubber detects corruption in an open collection without any client read. */
 class ScrubberIT {
@@ -29,8 +31,7 @@ class ScrubberIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ROWS = 300;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private TestEngine engine;
     private CollectionId collection;
@@ -39,7 +40,8 @@ class ScrubberIT {
     void open() {
         engine = new TestEngine(EngineSettings.of(directory));
         collection = engine.create("c");
-        List<float[]> vectors = IntStream.range(0, ROWS).mapToObj(row -> new float[] {row, 1, 2, 3}).toList();
+        List<float[]> vectors =
+                IntStream.range(0, ROWS).mapToObj(row -> new float[] {row, 1, 2, 3}).toList();
         engine.add(collection, Ids.range(0, ROWS), vectors.toArray(float[][]::new));
         engine.engine().checkpoint();
     }
@@ -59,7 +61,8 @@ class ScrubberIT {
         try (Stream<Path> all = Files.walk(directory.resolve("collections"))) {
             vectors = all.filter(file -> file.toString().endsWith(".vec")).findAny().orElseThrow();
         }
-        try (FileChannel file = FileChannel.open(vectors, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+                FileChannel.open(vectors, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
             while (bytes.hasRemaining() && file.read(bytes) >= 0) {}
             int middle = bytes.capacity() / 2;
@@ -74,8 +77,12 @@ class ScrubberIT {
     }
 
     private void awaitCorruption(String expectedReason) {
-        await().atMost(TIMEOUT).until(() -> !engine.engine().health().corruptCollections().isEmpty());
-        assertThat(engine.engine().health().corruptCollections().values()).singleElement().asString().contains(expectedReason);
+        await().atMost(TIMEOUT)
+                .until(() -> !engine.engine().health().corruptCollections().isEmpty());
+        assertThat(engine.engine().health().corruptCollections().values())
+                .singleElement()
+                .asString()
+                .contains(expectedReason);
     }
 
     @Test
@@ -92,7 +99,11 @@ class ScrubberIT {
 
     @Test
     void requestedPassCompletes() {
-        engine.engine().storage().requestScrub().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        engine.engine()
+                .storage()
+                .requestScrub()
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
         assertThat(engine.engine().health().scrubStats().bytes()).isPositive();
     }
 

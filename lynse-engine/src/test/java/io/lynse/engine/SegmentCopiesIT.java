@@ -13,6 +13,15 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,23 +31,18 @@ import java.util.OptionalDouble;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Quantized vectors change how a segment is searched, but never the results. Two engines, one with quantization and one without, receive the same entries. */
+/**
+ * Quantized vectors change how a segment is searched, but never the results. Two engines, one with
+ * quantization and one without, receive the same entries.
+ */
 class SegmentCopiesIT {
 
     private static final int DIMENSION = 24;
     private static final int ROWS = 1_500;
     private static final long MIB = 1 << 20;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final Random random = new Random(5);
     private TestEngine quantized;
@@ -47,10 +51,21 @@ class SegmentCopiesIT {
 
     @BeforeEach
     void open() {
-        assumeTrue(FlatScanner.isAvailable() || "true".equals(System.getenv("CI")), "this machine has no vector instructions for the kernels");
-        var settings = EngineSettings.of(directory.resolve("copying")).withFlushRows(700).withCheckpointInterval(Duration.ofHours(1));
-        quantized = new TestEngine(settings.withQuantization(new QuantizationSettings(1, 64 * MIB, Duration.ZERO)));
-        plain = new TestEngine(EngineSettings.of(directory.resolve("plain")).withQuantization(new QuantizationSettings(1, 0, Duration.ZERO)));
+        assumeTrue(
+                FlatScanner.isAvailable() || "true".equals(System.getenv("CI")),
+                "this machine has no vector instructions for the kernels");
+        var settings =
+                EngineSettings.of(directory.resolve("copying"))
+                        .withFlushRows(700)
+                        .withCheckpointInterval(Duration.ofHours(1));
+        quantized =
+                new TestEngine(
+                        settings.withQuantization(
+                                new QuantizationSettings(1, 64 * MIB, Duration.ZERO)));
+        plain =
+                new TestEngine(
+                        EngineSettings.of(directory.resolve("plain"))
+                                .withQuantization(new QuantizationSettings(1, 0, Duration.ZERO)));
     }
 
     @AfterEach
@@ -90,7 +105,9 @@ class SegmentCopiesIT {
         compare();
     }
 
-    /** {@link StockFallbackIT} also compares results with and without quantization for these modes. */
+    /**
+     * {@link StockFallbackIT} also compares results with and without quantization for these modes.
+     */
     @ParameterizedTest
     @Tag("long")
     @CsvSource({"FLAT-L2, FLOAT32", "FLAT-IP, FLOAT16", "FLAT-COS, FLOAT16"})
@@ -122,33 +139,45 @@ class SegmentCopiesIT {
     @Test
     void mergeFreesQuantizedVectorsOfSourceSegments() {
         create("FLAT-L2");
-        // Every batch becomes a segment with quantized vectors. Merges keep the number of segments low.
+        // Every batch becomes a segment with quantized vectors. Merges keep the number of segments
+        // low.
         for (int batch = 0; batch < 40; batch++) {
             add(batch * 60, batch * 60 + 60);
             awaitQuantization();
         }
         compare();
-        // Merged rows are counted once. A leak would also retain the quantized vectors of the source segments.
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-            assertThat(quantized.engine().quantizedCache().pending()).isZero();
-            assertThat(quantized.engine().quantizedCache().bytes()).isBetween((long) 2_400 * DIMENSION, (long) 2_400 * (DIMENSION + 24) * 3 / 2);
-        });
+        // Merged rows are counted once. A leak would also retain the quantized vectors of the
+        // source segments.
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> {
+                            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+                            assertThat(quantized.engine().quantizedCache().pending()).isZero();
+                            assertThat(quantized.engine().quantizedCache().bytes())
+                                    .isBetween(
+                                            (long) 2_400 * DIMENSION,
+                                            (long) 2_400 * (DIMENSION + 24) * 3 / 2);
+                        });
     }
 
     @Test
     void quantizedVectorsStayWithinMemoryLimit() {
         quantized.close();
         long twoThirds = ROWS * 2L / 3 * (DIMENSION + 24);
-        quantized = new TestEngine(EngineSettings.of(directory.resolve("small")).withFlushRows(700)
-                .withQuantization(new QuantizationSettings(1, twoThirds, Duration.ZERO)));
+        quantized =
+                new TestEngine(
+                        EngineSettings.of(directory.resolve("small"))
+                                .withFlushRows(700)
+                                .withQuantization(
+                                        new QuantizationSettings(1, twoThirds, Duration.ZERO)));
         create("FLAT-L2");
         add(0, ROWS / 2);
         compare();
         awaitQuantization();
         add(ROWS / 2, ROWS);
         compare();
-        await().atMost(Duration.ofSeconds(60)).until(() -> quantized.engine().quantizedCache().pending() == 0);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> quantized.engine().quantizedCache().pending() == 0);
         assertThat(quantized.engine().quantizedCache().bytes()).isBetween(1L, twoThirds);
         compare();
     }
@@ -158,23 +187,41 @@ class SegmentCopiesIT {
         quantized.close();
         plain.close();
         assertThat(quantizationThreads()).isEmpty();
-        // The warm-up limit is far longer than the kernels need, but their warm-up still takes seconds.
-        quantized = new TestEngine(EngineSettings.of(directory.resolve("warm")).withQuantization(new QuantizationSettings(1, 64 * MIB, Duration.ofHours(1))));
+        // The warm-up limit is far longer than the kernels need, but their warm-up still takes
+        // seconds.
+        quantized =
+                new TestEngine(
+                        EngineSettings.of(directory.resolve("warm"))
+                                .withQuantization(
+                                        new QuantizationSettings(
+                                                1, 64 * MIB, Duration.ofHours(1))));
         id = quantized.create("c", DIMENSION, ElementType.FLOAT32);
         quantized.setIndex(id, "FLAT-IP", true);
         quantized.add(id, ids(0, ROWS), vectors(ROWS));
         quantized.engine().flush();
         search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-        await().until(() -> quantized.engine().quantizedCache().bytes() > 0); // memory is reserved at the start; with compiled kernels the task may finish quickly
+        // Memory is reserved at the start; with compiled kernels the task may finish quickly.
+        await().until(() -> quantized.engine().quantizedCache().bytes() > 0);
         quantized.close();
         assertThat(quantizationThreads()).isEmpty();
     }
 
-    /** Returns the quantization threads that are running Lynse code. An idle thread can briefly outlive its executor. */
+    /**
+     * Returns the quantization threads that are running Lynse code. An idle thread can briefly
+     * outlive its executor.
+     */
     private static List<String> quantizationThreads() {
         return Thread.getAllStackTraces().entrySet().stream()
-                .filter(thread -> Arrays.stream(thread.getValue()).anyMatch(frame -> frame.getClassName().startsWith("io.lynse.")))
-                .map(thread -> thread.getKey().getName()).filter("lynse-copies"::equals).toList();
+                .filter(
+                        thread ->
+                                Arrays.stream(thread.getValue())
+                                        .anyMatch(
+                                                frame ->
+                                                        frame.getClassName()
+                                                                .startsWith("io.lynse.")))
+                .map(thread -> thread.getKey().getName())
+                .filter("lynse-copies"::equals)
+                .toList();
     }
 
     private interface Step {
@@ -204,11 +251,15 @@ class SegmentCopiesIT {
     /** Waits until every row is in a segment and quantized. */
     private void awaitQuantization() {
         quantized.engine().flush();
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
-            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
-            long rows = quantized.engine().stats(id, false).rows();
-            return quantized.engine().quantizedCache().pending() == 0 && quantized.engine().quantizedCache().bytes() >= rows * DIMENSION;
-        });
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> {
+                            search(quantized, List.of(vector()), new Query.Options(1, false, 0));
+                            long rows = quantized.engine().stats(id, false).rows();
+                            return quantized.engine().quantizedCache().pending() == 0
+                                    && quantized.engine().quantizedCache().bytes()
+                                            >= rows * DIMENSION;
+                        });
     }
 
     private void compare() {
@@ -217,7 +268,8 @@ class SegmentCopiesIT {
             var options = new Query.Options(k, true, 0);
             assertSameHits(search(quantized, queries, options), search(plain, queries, options));
         }
-        Hits ranked = search(plain, queries.subList(0, 1), new Query.Options(40, false, 0)).getFirst();
+        Hits ranked =
+                search(plain, queries.subList(0, 1), new Query.Options(40, false, 0)).getFirst();
         var range = new Query.Options(1_000, true, 0, OptionalDouble.of(ranked.scores()[30]));
         assertSameHits(search(quantized, queries, range), search(plain, queries, range));
     }
@@ -230,13 +282,20 @@ class SegmentCopiesIT {
     }
 
     private List<Hits> search(TestEngine engine, List<float[]> queries, Query.Options options) {
-        return engine.engine().batchSearch(id, Vectors.of(queries.toArray(float[][]::new)), options);
+        return engine.engine()
+                .batchSearch(id, Vectors.of(queries.toArray(float[][]::new)), options);
     }
 
     /** Returns a mix of integer and string ids whose order differs from the insertion order. */
     private static Ids ids(int from, int to) {
         var ids = new ArrayList<RowId>();
-        IntStream.range(from, to).forEach(i -> ids.add(i % 3 == 0 ? RowId.of("row-" + (9_999 - i)) : RowId.of(99_999L - i)));
+        IntStream.range(from, to)
+                .forEach(
+                        i ->
+                                ids.add(
+                                        i % 3 == 0
+                                                ? RowId.of("row-" + (9_999 - i))
+                                                : RowId.of(99_999L - i)));
         return Ids.of(ids);
     }
 
@@ -244,11 +303,16 @@ class SegmentCopiesIT {
         return Stream.generate(this::vector).limit(count).toArray(float[][]::new);
     }
 
-    /** Returns a vector with few distinct component values. Every fourth vector comes from a tiny set, so ties are frequent, including at rank k. */
+    /**
+     * Returns a vector with few distinct component values. Every fourth vector comes from a tiny
+     * set, so ties are frequent, including at rank k.
+     */
     private float[] vector() {
         var vector = new float[DIMENSION];
         boolean common = random.nextInt(4) == 0;
-        for (int i = 0; i < DIMENSION; i++) vector[i] = common ? (i == 0 ? random.nextInt(3) : 1) : (random.nextInt(17) - 8) / 8f;
+        for (int i = 0; i < DIMENSION; i++) {
+            vector[i] = common ? (i == 0 ? random.nextInt(3) : 1) : (random.nextInt(17) - 8) / 8f;
+        }
         return vector;
     }
 }

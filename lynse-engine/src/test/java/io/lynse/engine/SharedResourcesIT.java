@@ -11,6 +11,13 @@ import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.directory.DirectoryLayout;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +30,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Several engines in one process, on one set of thread pools and memory budgets. */
 @Tag("smoke")
@@ -35,11 +37,12 @@ class SharedResourcesIT {
 
     private static final int DIMENSION = 64;
     private static final long MIB = 1 << 20;
-    /** Only the memtable budget causes a flush. */
-    private static final FlushThresholds NO_OWN_FLUSH = new FlushThresholds(Integer.MAX_VALUE, 1 << 30, Long.MAX_VALUE, Duration.ofDays(1));
 
-    @TempDir
-    Path folder;
+    /** Only the memtable budget causes a flush. */
+    private static final FlushThresholds NO_OWN_FLUSH =
+            new FlushThresholds(Integer.MAX_VALUE, 1 << 30, Long.MAX_VALUE, Duration.ofDays(1));
+
+    @TempDir Path folder;
 
     private final List<TestEngine> engines = new ArrayList<>();
     private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
@@ -117,13 +120,23 @@ class SharedResourcesIT {
         int count = 8;
         for (int i = 0; i < count; i++) useEveryPool(open());
 
-        await().untilAsserted(() -> { // temporary threads exit when they are idle
-            Map<String, Long> threads = newThreadsByPool();
-            assertThat(threads.remove("lynse-log")).isEqualTo(count);
-            assertThat(threads.remove("lynse-apply")).isEqualTo(count);
-            assertThat(threads).containsKeys("lynse-fold", "lynse-compute", "lynse-scrub", "lynse-sums")
-                    .allSatisfy((pool, size) -> assertThat(size).as(pool).isLessThanOrEqualTo(2));
-        });
+        await().untilAsserted(
+                        () -> { // temporary threads exit when they are idle
+                            Map<String, Long> threads = newThreadsByPool();
+                            assertThat(threads.remove("lynse-log")).isEqualTo(count);
+                            assertThat(threads.remove("lynse-apply")).isEqualTo(count);
+                            assertThat(threads)
+                                    .containsKeys(
+                                            "lynse-fold",
+                                            "lynse-compute",
+                                            "lynse-scrub",
+                                            "lynse-sums")
+                                    .allSatisfy(
+                                            (pool, size) ->
+                                                    assertThat(size)
+                                                            .as(pool)
+                                                            .isLessThanOrEqualTo(2));
+                        });
     }
 
     /** Searches, flushes, builds a graph, and computes a checksum, a checkpoint and a scrub. */
@@ -149,20 +162,31 @@ class SharedResourcesIT {
     }
 
     private TestEngine open() {
-        var engine = new TestEngine(settings(folder.resolve("engine-" + engines.size())), resources);
+        var engine =
+                new TestEngine(settings(folder.resolve("engine-" + engines.size())), resources);
         engines.add(engine);
         return engine;
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withFlushThresholds(NO_OWN_FLUSH, MIB).withSearchThreads(2, 64)
-                .withQuantization(new QuantizationSettings(1, 16 * MIB, Duration.ZERO)).withCheckpointInterval(Duration.ofDays(1));
+        return EngineSettings.of(directory)
+                .withFlushThresholds(NO_OWN_FLUSH, MIB)
+                .withSearchThreads(2, 64)
+                .withQuantization(new QuantizationSettings(1, 16 * MIB, Duration.ZERO))
+                .withCheckpointInterval(Duration.ofDays(1));
     }
 
-    /** Creates a collection in which row {@code i} is a vector whose first component is {@code i}. */
+    /**
+     * Creates a collection in which row {@code i} is a vector whose first component is {@code i}.
+     */
     private static CollectionId fill(TestEngine engine, int rows) {
         CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
-        engine.add(id, Ids.range(0, rows), IntStream.range(0, rows).mapToObj(SharedResourcesIT::vector).toArray(float[][]::new));
+        engine.add(
+                id,
+                Ids.range(0, rows),
+                IntStream.range(0, rows)
+                        .mapToObj(SharedResourcesIT::vector)
+                        .toArray(float[][]::new));
         return id;
     }
 
@@ -173,7 +197,11 @@ class SharedResourcesIT {
     }
 
     private static void assertSearchable(TestEngine engine, CollectionId id, int rows) {
-        assertThat(engine.engine().search(id, new Query(vector(1), new Query.Options(10, false, 0))).size()).isEqualTo(10);
+        assertThat(
+                        engine.engine()
+                                .search(id, new Query(vector(1), new Query.Options(10, false, 0)))
+                                .size())
+                .isEqualTo(10);
         assertThat(engine.engine().stats(id, false).rows()).isEqualTo(rows);
     }
 

@@ -17,6 +17,9 @@ import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
 import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -25,17 +28,30 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import org.junit.jupiter.api.Test;
 
-/** Tests snapshot transfers that are interrupted, corrupted in transit or rejected by the source. A partial snapshot must never be installed. */
+/**
+ * Tests snapshot transfers that are interrupted, corrupted in transit or rejected by the source. A
+ * partial snapshot must never be installed.
+ */
 class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void resumedTransferSkipsReceivedBytes() {
         long half;
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
             transfer.begin(lease.manifest());
-            MissingRange vectors = transfer.missing().stream().filter(each -> lease.manifest().files().get(each.file()).path().endsWith(".vec")).findFirst().orElseThrow();
+            MissingRange vectors =
+                    transfer.missing().stream()
+                            .filter(
+                                    each ->
+                                            lease.manifest()
+                                                    .files()
+                                                    .get(each.file())
+                                                    .path()
+                                                    .endsWith(".vec"))
+                            .findFirst()
+                            .orElseThrow();
             half = vectors.bytes() / 2;
             ByteBuffer beginning = ByteBuffer.allocate((int) half);
             lease.read(vectors.file(), 0, beginning);
@@ -48,12 +64,15 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
             }
         }
         reopenReceiver();
-        sourceNode.upsert(graph, Ids.of(1), rows(1)); // causes a new checkpoint, which shares most files with the first
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        // Causes a new checkpoint, which shares most files with the first.
+        sourceNode.upsert(graph, Ids.of(1), rows(1));
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
             transfer.begin(lease.manifest());
             long receivedBytes = transfer.bytesDone();
             assertThat(receivedBytes).isGreaterThan(half);
-            assertThat(SnapshotTransfers.fetch(lease, transfer, 100_000)).isEqualTo(lease.manifest().bytes() - receivedBytes);
+            assertThat(SnapshotTransfers.fetch(lease, transfer, 100_000))
+                    .isEqualTo(lease.manifest().bytes() - receivedBytes);
             transfer.verify(() -> false);
             receiver.storage().install(transfer);
         }
@@ -62,14 +81,17 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void corruptChunkIsDetectedAndFetchedAgain() {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
             transfer.begin(lease.manifest());
             for (MissingRange each : transfer.missing()) {
                 ByteBuffer content = ByteBuffer.allocate((int) each.bytes());
                 lease.read(each.file(), 0, content);
                 int at = random.nextInt(content.flip().limit());
                 content.put(at, (byte) (content.get(at) ^ 4));
-                assertThat(transfer.append(each.file(), 0, content.duplicate())).as("byte %d of %s", at, lease.manifest().files().get(each.file())).isEqualTo(AppendResult.CORRUPT);
+                assertThat(transfer.append(each.file(), 0, content.duplicate()))
+                        .as("byte %d of %s", at, lease.manifest().files().get(each.file()))
+                        .isEqualTo(AppendResult.CORRUPT);
             }
             assertThat(transfer.bytesDone()).isZero();
             SnapshotTransfers.fetch(lease, transfer, 100_000);
@@ -82,20 +104,33 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     @Test
     void corruptStagedFileIsFetchedAgain() throws IOException {
         CheckpointFile corrupt;
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
             transfer.begin(lease.manifest());
             SnapshotTransfers.fetch(lease, transfer, 100_000);
-            corrupt = lease.manifest().files().stream().max(Comparator.comparingLong(CheckpointFile::bytes)).orElseThrow();
-            flipBit(temporary.resolve("taker/incoming/files").resolve(corrupt.path()), corrupt.bytes() / 3);
+            corrupt =
+                    lease.manifest().files().stream()
+                            .max(Comparator.comparingLong(CheckpointFile::bytes))
+                            .orElseThrow();
+            flipBit(
+                    temporary.resolve("taker/incoming/files").resolve(corrupt.path()),
+                    corrupt.bytes() / 3);
             transfer.begin(lease.manifest());
-            assertThat(transfer.missing()).extracting(each -> lease.manifest().files().get(each.file())).containsExactly(corrupt);
+            assertThat(transfer.missing())
+                    .extracting(each -> lease.manifest().files().get(each.file()))
+                    .containsExactly(corrupt);
         }
     }
 
     @Test
     void detectsCorruptFileOnSource() throws IOException {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
-            CheckpointFile vectors = lease.manifest().files().stream().filter(file -> file.path().endsWith(".vec")).findFirst().orElseThrow();
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+            CheckpointFile vectors =
+                    lease.manifest().files().stream()
+                            .filter(file -> file.path().endsWith(".vec"))
+                            .findFirst()
+                            .orElseThrow();
             flipBit(temporary.resolve("giver").resolve(vectors.path()), vectors.bytes() / 2);
             transfer.begin(lease.manifest());
             int file = lease.manifest().files().indexOf(vectors);
@@ -110,11 +145,16 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     void rejectsFilesFromAnotherCheckpoint() {
         try (SnapshotLease old = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId())) {
             sourceNode.upsert(plain, Ids.of(1), rows(1));
-            try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+            try (SnapshotLease lease =
+                            sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                    SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
                 transfer.begin(new CheckpointManifest(lease.lsn(), old.manifest().files()));
                 SnapshotTransfers.fetch(old, transfer, 100_000);
-                assertThatThrownBy(() -> transfer.verify(() -> false)).isInstanceOf(CorruptSnapshotException.class).hasMessageContaining("LSN " + old.lsn());
-                assertThatThrownBy(() -> receiver.storage().install(transfer)).isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(() -> transfer.verify(() -> false))
+                        .isInstanceOf(CorruptSnapshotException.class)
+                        .hasMessageContaining("LSN " + old.lsn());
+                assertThatThrownBy(() -> receiver.storage().install(transfer))
+                        .isInstanceOf(IllegalStateException.class);
             }
         }
     }
@@ -122,9 +162,13 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     @Test
     void cancelledTransferKeepsExistingData() {
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
-            assertThatThrownBy(receiver.storage()::snapshotReceiver).as("only one transfer at a time per directory")
-                    .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Conflict.class));
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+            assertThatThrownBy(receiver.storage()::snapshotReceiver)
+                    .as("only one transfer at a time per directory")
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            e -> assertThat(e.error()).isInstanceOf(LynseError.Conflict.class));
             transfer.begin(lease.manifest());
             SnapshotTransfers.fetch(lease, transfer, 100_000);
             assertThat(transfer.verify(() -> true)).isNull();
@@ -137,38 +181,57 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     @Test
     void expiredLeaseRejectsReads() throws IOException {
         sourceNode.close();
-        var settings = EngineSettings.of(temporary.resolve("giver"))
-                .withRetention(new RetentionLimits(1 << 20, Duration.ofMillis(1))).withCheckpointInterval(Duration.ofMillis(20));
+        var settings =
+                EngineSettings.of(temporary.resolve("giver"))
+                        .withRetention(new RetentionLimits(1 << 20, Duration.ofMillis(1)))
+                        .withCheckpointInterval(Duration.ofMillis(20));
         sourceNode = new TestEngine(settings, SMALL_SEGMENTS, FlushObserver.NONE);
         SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
         sourceNode.upsert(plain, Ids.of(1), rows(1));
         await().until(lease::hasEnded);
         assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(10)))
-                .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class)).hasMessageContaining("given up");
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class))
+                .hasMessageContaining("given up");
     }
 
     @Test
     void nodeWithCorruptCollectionServesNoSnapshot() throws IOException {
         sourceNode.engine().checkpoint();
         sourceNode.close();
-        try (var files = Files.list(temporary.resolve("giver/collections").resolve(float16.toString()))) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".vec")).toList()) flipBit(file, 64);
+        try (var files =
+                Files.list(temporary.resolve("giver/collections").resolve(float16.toString()))) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".vec")).toList()) {
+                flipBit(file, 64);
+            }
         }
-        sourceNode = new TestEngine(EngineSettings.of(temporary.resolve("giver")), SMALL_SEGMENTS, FlushObserver.NONE);
+        sourceNode =
+                new TestEngine(
+                        EngineSettings.of(temporary.resolve("giver")),
+                        SMALL_SEGMENTS,
+                        FlushObserver.NONE);
         assertThatThrownBy(() -> sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()))
-                .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
     }
 
     @Test
     void rejectsOutOfRangeReads() {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(new NodeId("other"))) {
+        try (SnapshotLease lease =
+                sourceNode.engine().storage().leaseSnapshot(new NodeId("other"))) {
             int files = lease.manifest().files().size();
             for (int file : new int[] {-1, files}) {
-                assertThatThrownBy(() -> lease.read(file, 0, ByteBuffer.allocate(1))).isInstanceOf(LynseException.class).hasMessageContaining("files");
+                assertThatThrownBy(() -> lease.read(file, 0, ByteBuffer.allocate(1)))
+                        .isInstanceOf(LynseException.class)
+                        .hasMessageContaining("files");
             }
             long end = lease.manifest().files().getFirst().bytes();
             for (long offset : new long[] {-1, end + 1}) {
-                assertThatThrownBy(() -> lease.read(0, offset, ByteBuffer.allocate(1))).isInstanceOf(LynseException.class).hasMessageContaining("bytes");
+                assertThatThrownBy(() -> lease.read(0, offset, ByteBuffer.allocate(1)))
+                        .isInstanceOf(LynseException.class)
+                        .hasMessageContaining("bytes");
             }
             ByteBuffer pastEnd = ByteBuffer.allocate(10);
             lease.read(0, end, pastEnd);
@@ -178,7 +241,8 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
 
     @Test
     void abandonedTransferIsDeletedAtStartup() throws IOException {
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver transfer = receiver.storage().snapshotReceiver()) {
             transfer.begin(lease.manifest());
             SnapshotTransfers.fetch(lease, transfer, 100_000);
         }
@@ -186,7 +250,10 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
         reopenReceiver();
         assertThat(incoming).as("a recent transfer may be resumed").exists();
         try (var all = Files.walk(incoming)) {
-            for (Path path : all.toList()) Files.setLastModifiedTime(path, FileTime.from(Instant.now().minus(Duration.ofHours(30))));
+            for (Path path : all.toList()) {
+                Files.setLastModifiedTime(
+                        path, FileTime.from(Instant.now().minus(Duration.ofHours(30))));
+            }
         }
         reopenReceiver();
         assertThat(incoming).doesNotExist();

@@ -12,6 +12,11 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.storage.log.LogSettings;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,18 +25,15 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Test fixture with a snapshot source that has some collections, and an empty receiver. */
 abstract class SnapshotTransferFixture {
 
     static final int DIMENSION = 8;
-    static final LogSettings SMALL_SEGMENTS = new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
+    static final LogSettings SMALL_SEGMENTS =
+            new LogSettings(64 << 10, 4 << 10, 64 << 10, Duration.ofMillis(1));
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     final Random random = new Random(1);
     TestEngine sourceNode;
@@ -42,13 +44,19 @@ abstract class SnapshotTransferFixture {
 
     @BeforeEach
     void setUp() {
-        sourceNode = new TestEngine(EngineSettings.of(temporary.resolve("giver")), SMALL_SEGMENTS, FlushObserver.NONE);
+        sourceNode =
+                new TestEngine(
+                        EngineSettings.of(temporary.resolve("giver")),
+                        SMALL_SEGMENTS,
+                        FlushObserver.NONE);
         receiver = TestEngine.open(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS);
         plain = sourceNode.create("plain");
         float16 = sourceNode.create("half", DIMENSION, ElementType.FLOAT16);
         graph = sourceNode.create("graph");
         sourceNode.setIndex(graph, "HNSW-L2", true);
-        for (CollectionId id : List.of(plain, float16, graph)) sourceNode.add(id, Ids.range(0, 300), rows(300));
+        for (CollectionId id : List.of(plain, float16, graph)) {
+            sourceNode.add(id, Ids.range(0, 300), rows(300));
+        }
         sourceNode.engine().checkpoint();
         sourceNode.setDeleted(plain, Ids.of(3, 4, 5), true);
         sourceNode.upsert(plain, Ids.of(7), rows(1));
@@ -72,7 +80,13 @@ abstract class SnapshotTransferFixture {
     void replicateLog() {
         try (var reader = sourceNode.engine().log().read(receiver.log().lastLsn().next())) {
             for (var entry = reader.next(); entry != null; entry = reader.next()) {
-                receiver.log().append(entry.lsn(), entry.epoch(), entry.type(), entry.version(), entry.payload());
+                receiver.log()
+                        .append(
+                                entry.lsn(),
+                                entry.epoch(),
+                                entry.type(),
+                                entry.version(),
+                                entry.payload());
             }
         }
         receiver.log().commitUpTo(receiver.lastLsn());
@@ -90,12 +104,22 @@ abstract class SnapshotTransferFixture {
             assertThat(actualRows.ids().toList()).isEqualTo(expectedRows.ids().toList());
             assertThat(actualRows.vectors().data()).isEqualTo(expectedRows.vectors().data());
             assertThat(actualRows.stamps()).isEqualTo(expectedRows.stamps());
-            assertThat(receiver.read(info.id(), new RowSelection.Deleted(), false, false).ids().toList())
-                    .isEqualTo(expected.read(info.id(), new RowSelection.Deleted(), false, false).ids().toList());
-            assertThat(receiver.stats(info.id(), true)).usingRecursiveComparison().ignoringFields("path").isEqualTo(expected.stats(info.id(), true));
+            assertThat(
+                            receiver.read(info.id(), new RowSelection.Deleted(), false, false)
+                                    .ids()
+                                    .toList())
+                    .isEqualTo(
+                            expected.read(info.id(), new RowSelection.Deleted(), false, false)
+                                    .ids()
+                                    .toList());
+            assertThat(receiver.stats(info.id(), true))
+                    .usingRecursiveComparison()
+                    .ignoringFields("path")
+                    .isEqualTo(expected.stats(info.id(), true));
             if (expectedRows.vectors().count() == 0) continue;
             var query = new Query(rows(1)[0], new Query.Options(10, false, 0));
-            assertThat(receiver.search(info.id(), query).ids().toList()).isEqualTo(expected.search(info.id(), query).ids().toList());
+            assertThat(receiver.search(info.id(), query).ids().toList())
+                    .isEqualTo(expected.search(info.id(), query).ids().toList());
         }
         assertThat(receiver.indexBuilt(graph).join().phase()).isEqualTo(IndexState.Phase.READY);
     }
@@ -111,7 +135,8 @@ abstract class SnapshotTransferFixture {
     }
 
     static void flipBit(Path file, long offset) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, offset);
             channel.write(ByteBuffer.wrap(new byte[] {(byte) (one.get(0) ^ 1)}), offset);

@@ -27,6 +27,9 @@ import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.wire.v1.EntryType;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +39,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Test;
 
-/** Replaces a node's data with a snapshot of another member, which keeps running during the transfer. */
+/**
+ * Replaces a node's data with a snapshot of another member, which keeps running during the
+ * transfer.
+ */
 class SnapshotTransferIT extends SnapshotTransferFixture {
 
     private static final int GRAPH_ROWS = 2500;
@@ -47,7 +52,8 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     void receiverHasSameRowsAndContinuesFromTheLog() {
         SnapshotContents contents = SnapshotTransfers.replace(sourceNode.engine(), receiver);
         assertThat(contents.applied()).isEqualTo(sourceNode.engine().appliedLsn());
-        assertThat(contents.epochs()).containsExactly(new EpochEnd(TestEngine.EPOCH, contents.applied()));
+        assertThat(contents.epochs())
+                .containsExactly(new EpochEnd(TestEngine.EPOCH, contents.applied()));
         assertSameContents();
         assertThat(receiver.log().rule()).isEqualTo(new CommitRule.WhenReplicated());
         assertThat(receiver.log().epochs()).isEqualTo(contents.epochs());
@@ -66,7 +72,8 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     void snapshotIncludesHnswGraph() {
         sourceNode.add(graph, Ids.range(1000, GRAPH_ROWS), rows(GRAPH_ROWS));
         sourceNode.engine().flush();
-        await().atMost(Duration.ofMinutes(1)).until(() -> sourceNode.engine().indexState(graph).linked() == GRAPH_ROWS + 300);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> sourceNode.engine().indexState(graph).linked() == GRAPH_ROWS + 300);
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.indexState(graph).linked()).isEqualTo(GRAPH_ROWS + 300);
         assertThat(receiver.indexStats(graph).builds().started()).as("graphs built here").isZero();
@@ -77,7 +84,8 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     void concurrentWritesOnSourceDoNotAffectSnapshot() {
         sourceNode.engine().log().setCommitRule(new CommitRule.WhenDurable());
         Rows before = head(sourceNode.engine(), plain);
-        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = sourceNode.engine().storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
             for (int round = 0; round < 10; round++) {
                 sourceNode.upsert(plain, Ids.range(0, 200), rows(200));
                 sourceNode.engine().checkpoint();
@@ -88,24 +96,40 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
             SnapshotTransfers.fetch(lease, incoming, 1_000);
             incoming.verify(() -> false);
             receiver.storage().install(incoming);
-            assertThat(sourceNode.engine().log().firstLsn()).as("the log retains the entries after the snapshot").isLessThanOrEqualTo(lease.lsn().next());
+            assertThat(sourceNode.engine().log().firstLsn())
+                    .as("the log retains the entries after the snapshot")
+                    .isLessThanOrEqualTo(lease.lsn().next());
             assertThat(receiver.appliedLsn()).isEqualTo(lease.lsn());
         }
         assertThat(head(receiver, plain).vectors().row(0)).isEqualTo(before.vectors().row(0));
         assertThat(receiver.catalog().byId(float16)).isPresent();
         replicateLog();
         assertThat(receiver.catalog().byId(float16)).isEmpty();
-        assertThat(head(receiver, plain).vectors().data()).isEqualTo(head(sourceNode.engine(), plain).vectors().data());
+        assertThat(head(receiver, plain).vectors().data())
+                .isEqualTo(head(sourceNode.engine(), plain).vectors().data());
     }
 
     @Test
     void snapshotIncludesDeduplicationTable() {
-        var entry = sourceNode.entry(plain, new RowBatch(
-                WriteKind.ADD, Vectors.of(rows(1)), Ids.of(77_777), FieldBlock.NONE));
+        var entry =
+                sourceNode.entry(
+                        plain,
+                        new RowBatch(
+                                WriteKind.ADD,
+                                Vectors.of(rows(1)),
+                                Ids.of(77_777),
+                                FieldBlock.NONE));
         sourceNode.apply(EntryType.WRITE_ROWS, entry);
         SnapshotContents contents = SnapshotTransfers.replace(sourceNode.engine(), receiver);
-        assertThat(contents.writes()).containsEntry(WriteId.of(entry.getWriteId()), sourceNode.engine().appliedLsn());
-        var repeat = receiver.log().duplicateResult(EntryDecoder.parse(EntryType.WRITE_ROWS.getNumber(), 1, entry.toByteString().asReadOnlyByteBuffer()));
+        assertThat(contents.writes())
+                .containsEntry(WriteId.of(entry.getWriteId()), sourceNode.engine().appliedLsn());
+        var repeat =
+                receiver.log()
+                        .duplicateResult(
+                                EntryDecoder.parse(
+                                        EntryType.WRITE_ROWS.getNumber(),
+                                        1,
+                                        entry.toByteString().asReadOnlyByteBuffer()));
         ApplyResult again = Objects.requireNonNull(repeat).join();
         assertThat(again.lsn()).isEqualTo(sourceNode.engine().appliedLsn());
         assertThat(again.result()).isInstanceOf(ApplyResult.RowsWritten.class);
@@ -114,11 +138,14 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     @Test
     void rebuildMarkerSurvivesRestartUntilSnapshotIsInstalled() {
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
-        var marker = new RebuildMarker(DataIntegrity.DAMAGED, "rows differ from those of two others,\nat LSN 7");
+        var marker =
+                new RebuildMarker(
+                        DataIntegrity.DAMAGED, "rows differ from those of two others,\nat LSN 7");
         receiver.storage().markForRebuild(marker);
         Engine reopened = reopenReceiver();
         assertThat(reopened.storage().abandonment()).isEqualTo(marker);
-        assertThatThrownBy(() -> receiver.storage().leaseSnapshot(sourceNode.engine().nodeId())).hasMessageContaining("rows differ");
+        assertThatThrownBy(() -> receiver.storage().leaseSnapshot(sourceNode.engine().nodeId()))
+                .hasMessageContaining("rows differ");
         assertSameContents();
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.storage().abandonment()).isNull();
@@ -128,9 +155,15 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     @Test
     void nodeMarkedForRebuildKeepsItsLog() {
         receiver.close();
-        var other = new TestEngine(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS, FlushObserver.NONE);
+        var other =
+                new TestEngine(
+                        EngineSettings.of(temporary.resolve("taker")),
+                        SMALL_SEGMENTS,
+                        FlushObserver.NONE);
         CollectionId id = other.create("some");
-        other.engine().storage().markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
+        other.engine()
+                .storage()
+                .markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
         for (int round = 0; round < 20; round++) other.upsert(id, Ids.range(0, 200), rows(200));
         other.engine().checkpoint();
         assertThat(other.engine().log().firstLsn()).isEqualTo(new Lsn(1));
@@ -157,22 +190,34 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
         try (var threads = Executors.newFixedThreadPool(3)) {
             var readers = new ArrayList<Future<Integer>>();
             for (int i = 0; i < 3; i++) {
-                readers.add(threads.submit(() -> {
-                    int succeeded = 0;
-                    while (!stop.get()) {
-                        try {
-                            var hits = receiver.search(plain, new Query(new float[DIMENSION], new Query.Options(5, false, 0)));
-                            assertThat(hits.size()).isEqualTo(5);
-                            if (succeeded++ == 0) readersStarted.countDown();
-                        } catch (LynseException rejected) {
-                            assertThat(rejected.error()).isInstanceOf(LynseError.Unavailable.class);
-                        }
-                    }
-                    return succeeded;
-                }));
+                readers.add(
+                        threads.submit(
+                                () -> {
+                                    int succeeded = 0;
+                                    while (!stop.get()) {
+                                        try {
+                                            var hits =
+                                                    receiver.search(
+                                                            plain,
+                                                            new Query(
+                                                                    new float[DIMENSION],
+                                                                    new Query.Options(
+                                                                            5, false, 0)));
+                                            assertThat(hits.size()).isEqualTo(5);
+                                            if (succeeded++ == 0) readersStarted.countDown();
+                                        } catch (LynseException rejected) {
+                                            assertThat(rejected.error())
+                                                    .isInstanceOf(LynseError.Unavailable.class);
+                                        }
+                                    }
+                                    return succeeded;
+                                }));
             }
-            for (int round = 0; round < 5; round++) SnapshotTransfers.replace(sourceNode.engine(), receiver);
-            boolean _ = readersStarted.await(1, TimeUnit.MINUTES); // on a busy machine a reader may not have run yet
+            for (int round = 0; round < 5; round++) {
+                SnapshotTransfers.replace(sourceNode.engine(), receiver);
+            }
+            // On a busy machine a reader may not have run yet.
+            boolean _ = readersStarted.await(1, TimeUnit.MINUTES);
             stop.set(true);
             for (var reader : readers) assertThat(reader.get()).isPositive();
         }

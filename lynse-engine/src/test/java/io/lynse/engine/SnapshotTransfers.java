@@ -2,11 +2,12 @@ package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
+import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
-import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
-import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
+
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
@@ -20,9 +21,12 @@ public final class SnapshotTransfers {
         long transferred = 0;
         ByteBuffer chunk = ByteBuffer.allocate(chunkBytes);
         for (MissingRange missing : to.missing()) {
-            for (long at = missing.from(), end = at + missing.bytes(); at < end; at += chunk.limit()) {
+            for (long at = missing.from(), end = at + missing.bytes();
+                    at < end;
+                    at += chunk.limit()) {
                 from.read(missing.file(), at, chunk.clear());
-                assertThat(to.append(missing.file(), at, chunk.flip())).isNotEqualTo(AppendResult.CORRUPT);
+                assertThat(to.append(missing.file(), at, chunk.flip()))
+                        .isNotEqualTo(AppendResult.CORRUPT);
                 transferred += chunk.limit();
             }
         }
@@ -31,7 +35,8 @@ public final class SnapshotTransfers {
 
     /** Replaces the data of the receiver with a snapshot of the source. */
     public static SnapshotContents replace(Engine source, Engine receiver) {
-        try (SnapshotLease lease = source.storage().leaseSnapshot(receiver.nodeId()); SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = source.storage().leaseSnapshot(receiver.nodeId());
+                SnapshotReceiver incoming = receiver.storage().snapshotReceiver()) {
             incoming.begin(lease.manifest());
             fetch(lease, incoming, 100_000);
             SnapshotContents contents = Objects.requireNonNull(incoming.verify(() -> false));

@@ -10,6 +10,10 @@ import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.Vectors;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,18 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Searches without the SIMD kernels are slower but return bit-identical results. Covers disabled kernels, and JVMs without the Vector API module or the C2 compiler. */
+/**
+ * Searches without the SIMD kernels are slower but return bit-identical results. Covers disabled
+ * kernels, and JVMs without the Vector API module or the C2 compiler.
+ */
 class StockFallbackIT {
 
     private static final int DIMENSION = 20;
     private static final List<String> MODES = List.of("FLAT-IP", "FLAT-L2", "FLAT-COS");
     private static final int COLLECTIONS = MODES.size() * ElementType.values().length;
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     @Test
     void sameResultsWithKernelsDisabledOrUnavailable() throws Exception {
@@ -38,17 +42,24 @@ class StockFallbackIT {
         assertThat(withKernels.lines()).hasSize(COLLECTIONS);
         assertThat(searchAll(settings(directory).withKernels(false), false)).isEqualTo(withKernels);
         assertThat(searchInAnotherJvm()).isEqualTo(withKernels);
-        assertThat(searchInAnotherJvm("--add-modules", "jdk.incubator.vector", "-XX:TieredStopAtLevel=1")).isEqualTo(withKernels);
+        assertThat(
+                        searchInAnotherJvm(
+                                "--add-modules", "jdk.incubator.vector", "-XX:TieredStopAtLevel=1"))
+                .isEqualTo(withKernels);
     }
 
     /** Prints the search results of a JVM that cannot run the kernels. */
     static void main(String[] arguments) {
-        if (FlatScanner.isAvailable()) throw new IllegalStateException("the kernels are unexpectedly available");
+        if (FlatScanner.isAvailable()) {
+            throw new IllegalStateException("the kernels are unexpectedly available");
+        }
         System.out.print(searchAll(settings(Path.of(arguments[0])), false));
     }
 
     private static EngineSettings settings(Path directory) {
-        return EngineSettings.of(directory).withFlushRows(700).withCheckpointInterval(Duration.ofHours(1))
+        return EngineSettings.of(directory)
+                .withFlushRows(700)
+                .withCheckpointInterval(Duration.ofHours(1))
                 .withQuantization(new QuantizationSettings(1, 64 << 20, Duration.ZERO));
     }
 
@@ -73,36 +84,55 @@ class StockFallbackIT {
         try (var engine = new TestEngine(settings)) {
             for (long id = 1; id <= COLLECTIONS; id++) {
                 var collection = new CollectionId(id);
-                engine.add(collection, Ids.range(10_000, 50), vectors(new Random(id), 50)); // these rows stay in the memtable
+                // These rows stay in the memtable.
+                engine.add(collection, Ids.range(10_000, 50), vectors(new Random(id), 50));
                 search(engine, collection, 4);
                 if (quantized && FlatScanner.isAvailable()) awaitQuantization(engine, collection);
                 for (Hits hits : search(engine, collection, 40)) {
-                    for (int i = 0; i < hits.size(); i++) found.append(hits.ids().intAt(i)).append(' ').append(Float.floatToIntBits(hits.scores()[i])).append(' ');
+                    for (int i = 0; i < hits.size(); i++) {
+                        found.append(hits.ids().intAt(i))
+                                .append(' ')
+                                .append(Float.floatToIntBits(hits.scores()[i]))
+                                .append(' ');
+                    }
                 }
                 found.append('\n');
                 engine.setDeleted(collection, Ids.range(10_000, 50), true);
                 engine.compact(collection);
             }
-            assertThat(engine.engine().health().quantizedBytes() > 0).isEqualTo(quantized && FlatScanner.isAvailable());
+            assertThat(engine.engine().health().quantizedBytes() > 0)
+                    .isEqualTo(quantized && FlatScanner.isAvailable());
         }
         return found.toString();
     }
 
     private static void awaitQuantization(TestEngine engine, CollectionId id) {
-        org.awaitility.Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> engine.engine().scanCost(id).waiting() == 0);
+        org.awaitility.Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> engine.engine().scanCost(id).waiting() == 0);
     }
 
     private static List<Hits> search(TestEngine engine, CollectionId id, int queries) {
-        return engine.engine().batchSearch(id, Vectors.of(vectors(new Random(9), queries)), new Query.Options(25, false, 0));
+        return engine.engine()
+                .batchSearch(
+                        id,
+                        Vectors.of(vectors(new Random(9), queries)),
+                        new Query.Options(25, false, 0));
     }
 
     private String searchInAnotherJvm(String... options) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED", "-Xmx256m", "-cp", System.getProperty("java.class.path")));
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-Xmx256m",
+                                "-cp",
+                                System.getProperty("java.class.path")));
         command.addAll(List.of(options));
         command.addAll(List.of(StockFallbackIT.class.getName(), directory.toString()));
-        Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process process =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();
         return out;
@@ -110,10 +140,15 @@ class StockFallbackIT {
 
     /** Returns vectors with few distinct component values, so that ties are frequent. */
     private static float[][] vectors(Random random, int count) {
-        return Stream.generate(() -> {
-            var vector = new float[DIMENSION];
-            for (int i = 0; i < DIMENSION; i++) vector[i] = (random.nextInt(17) - 8) / 8f + 0.01f;
-            return vector;
-        }).limit(count).toArray(float[][]::new);
+        return Stream.generate(
+                        () -> {
+                            var vector = new float[DIMENSION];
+                            for (int i = 0; i < DIMENSION; i++) {
+                                vector[i] = (random.nextInt(17) - 8) / 8f + 0.01f;
+                            }
+                            return vector;
+                        })
+                .limit(count)
+                .toArray(float[][]::new);
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -30,6 +31,10 @@ import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.UpdateCollection;
+
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +43,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
 /** Wraps an engine for tests, with a helper method for each entry type. */
 public final class TestEngine implements AutoCloseable {
@@ -48,7 +51,9 @@ public final class TestEngine implements AutoCloseable {
     private static final String DATABASE = "db";
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // applies to all engine tests; the default 10 s is too short on machines that can stall for 5 s
+        // Applies to all engine tests; the default 10 s is too short on machines that can stall for
+        // 5 s.
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     }
 
     private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
@@ -75,7 +80,8 @@ public final class TestEngine implements AutoCloseable {
     }
 
     /** Opens an engine with a custom source of free disk space. */
-    public TestEngine(EngineSettings settings, LogSettings log, FlushObserver flushObserver, DiskSpace disk) {
+    public TestEngine(
+            EngineSettings settings, LogSettings log, FlushObserver flushObserver, DiskSpace disk) {
         this(() -> Engine.open(settings, log, flushObserver, disk));
     }
 
@@ -105,7 +111,8 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public CompletableFuture<ApplyResult> send(EntryType type, MessageLite message) {
-        return engine.submit(EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
+        return engine.submit(
+                EPOCH, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
     }
 
     /**
@@ -134,7 +141,9 @@ public final class TestEngine implements AutoCloseable {
      * @param below the next collection id at the time the drop was decided
      */
     public void dropDatabase(String name, long below) {
-        apply(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(name).setCollectionsBelow(below).build());
+        apply(
+                EntryType.DROP_DATABASE,
+                DropDatabase.newBuilder().setDatabase(name).setCollectionsBelow(below).build());
     }
 
     public void dropDatabase(String name) {
@@ -147,19 +156,24 @@ public final class TestEngine implements AutoCloseable {
 
     public CollectionId create(String collection, int dimension, ElementType type) {
         createDatabase(DATABASE);
-        return create(CreateCollection.newBuilder()
-                .setDatabase(DATABASE)
-                .setCollection(collection)
-                .setDimension(dimension)
-                .setElementType(Wire.elementType(type)));
+        return create(
+                CreateCollection.newBuilder()
+                        .setDatabase(DATABASE)
+                        .setCollection(collection)
+                        .setDimension(dimension)
+                        .setElementType(Wire.elementType(type)));
     }
 
     public CollectionId create(CreateCollection.Builder create) {
-        return ((ApplyResult.CollectionChanged) apply(EntryType.CREATE_COLLECTION, create.build())).info().id();
+        return ((ApplyResult.CollectionChanged) apply(EntryType.CREATE_COLLECTION, create.build()))
+                .info()
+                .id();
     }
 
     public void drop(CollectionId id) {
-        apply(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(id.value()).build());
+        apply(
+                EntryType.DROP_COLLECTION,
+                DropCollection.newBuilder().setCollectionId(id.value()).build());
     }
 
     public Ids write(CollectionId id, RowBatch batch) {
@@ -180,7 +194,8 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public Ids add(CollectionId id, Ids ids, List<@Nullable Fields> fields, float[]... vectors) {
-        return write(id, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.of(fields)));
+        return write(
+                id, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.of(fields)));
     }
 
     public Ids bulkAdd(CollectionId id, float[]... vectors) {
@@ -192,15 +207,27 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public Ids upsert(CollectionId id, Ids ids, List<@Nullable Fields> fields, float[]... vectors) {
-        return write(id, new RowBatch(WriteKind.UPSERT, Vectors.of(vectors), ids, FieldBlock.of(fields)));
+        return write(
+                id,
+                new RowBatch(WriteKind.UPSERT, Vectors.of(vectors), ids, FieldBlock.of(fields)));
     }
 
     public void setDeleted(CollectionId id, Ids ids, boolean deleted) {
-        apply(EntryType.MARK_ROWS, MarkRows.newBuilder().setCollectionId(id.value()).setIds(Wire.ids(ids)).setDeleted(deleted).build());
+        apply(
+                EntryType.MARK_ROWS,
+                MarkRows.newBuilder()
+                        .setCollectionId(id.value())
+                        .setIds(Wire.ids(ids))
+                        .setDeleted(deleted)
+                        .build());
     }
 
     public long compact(CollectionId id) {
-        return ((ApplyResult.RowsCompacted) apply(EntryType.COMPACT, Compact.newBuilder().setCollectionId(id.value()).build())).removed();
+        return ((ApplyResult.RowsCompacted)
+                        apply(
+                                EntryType.COMPACT,
+                                Compact.newBuilder().setCollectionId(id.value()).build()))
+                .removed();
     }
 
     public void setIndex(CollectionId id, @Nullable IndexMode mode) {
@@ -210,12 +237,28 @@ public final class TestEngine implements AutoCloseable {
     public void setIndex(CollectionId id, @Nullable String mode, boolean evenIfEmpty) {
         var setting = IndexSetting.newBuilder().setEvenIfEmpty(evenIfEmpty);
         if (mode != null) setting.setMode(mode);
-        apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
+        apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(id.value())
+                        .setIndex(setting)
+                        .build());
     }
 
     public void setIndex(CollectionId id, String mode, int m, int efConstruction) {
-        var setting = IndexSetting.newBuilder().setMode(mode).setParameters(IndexParameters.newBuilder().setM(m).setEfConstruction(efConstruction));
-        apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
+        var setting =
+                IndexSetting.newBuilder()
+                        .setMode(mode)
+                        .setParameters(
+                                IndexParameters.newBuilder()
+                                        .setM(m)
+                                        .setEfConstruction(efConstruction));
+        apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(id.value())
+                        .setIndex(setting)
+                        .build());
     }
 
     @Override

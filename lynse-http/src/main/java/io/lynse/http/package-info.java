@@ -1,4 +1,7 @@
-/** The public HTTP API of both services. Each service provides a {@link io.lynse.http.backend.Backend}. */
+/**
+ * The public HTTP API of both services. Each service provides a {@link
+ * io.lynse.http.backend.Backend}.
+ */
 @NullMarked
 package io.lynse.http;
 

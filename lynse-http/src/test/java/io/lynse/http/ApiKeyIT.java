@@ -1,7 +1,15 @@
 package io.lynse.http;
 
 import static io.lynse.http.TestServer.text;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -11,14 +19,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a server with an API key. Only the public paths are exempt. All other paths require the key, even unknown ones. */
+/**
+ * Tests a server with an API key. Only the public paths are exempt. All other paths require the
+ * key, even unknown ones.
+ */
 class ApiKeyIT {
 
     private static final String C = "{\"database_name\":\"d\",\"collection_name\":\"c\"}";
@@ -29,19 +34,75 @@ class ApiKeyIT {
 
     private static List<String> paths() {
         var paths = new ArrayList<>(io.lynse.http.route.Routes.FAST_PATHS);
-        paths.addAll(List.of("/create_database", "/drop_database", "/delete_database", "/database_exists", "/required_collection", "/drop_collection",
-                "/is_collection_exists", "/get_collection_config", "/show_collections", "/show_collections_details", "/update_collection_description", "/update_description",
-                "/get_collection_path", "/collection_shape", "/stats", "/list_fields", "/index_mode", "/max_id", "/is_id_exists", "/list_vector_fields", "/query", "/query_vectors",
-                "/read_by_only_id", "/head", "/tail", "/delete", "/restore", "/list_deleted_ids", "/compact", "/commit", "/flush", "/checkpoint", "/close_collection",
-                "/build_index", "/remove_index", "/search_range", "/search_profile", "/bm25_search", "/text_search", "/sparse_search", "/add_sparse_vectors", "/hybrid_search",
-                "/create_vector_field", "/add_named_vectors", "/build_vector_field_index", "/remove_vector_field_index", "/snapshot_database", "/restore_database",
-                "/snapshot_collection", "/restore_collection", "/export_collection", "/import_collection", "/write_blob", "/delete_blob"));
+        paths.addAll(
+                List.of(
+                        "/create_database",
+                        "/drop_database",
+                        "/delete_database",
+                        "/database_exists",
+                        "/required_collection",
+                        "/drop_collection",
+                        "/is_collection_exists",
+                        "/get_collection_config",
+                        "/show_collections",
+                        "/show_collections_details",
+                        "/update_collection_description",
+                        "/update_description",
+                        "/get_collection_path",
+                        "/collection_shape",
+                        "/stats",
+                        "/list_fields",
+                        "/index_mode",
+                        "/max_id",
+                        "/is_id_exists",
+                        "/list_vector_fields",
+                        "/query",
+                        "/query_vectors",
+                        "/read_by_only_id",
+                        "/head",
+                        "/tail",
+                        "/delete",
+                        "/restore",
+                        "/list_deleted_ids",
+                        "/compact",
+                        "/commit",
+                        "/flush",
+                        "/checkpoint",
+                        "/close_collection",
+                        "/build_index",
+                        "/remove_index",
+                        "/search_range",
+                        "/search_profile",
+                        "/bm25_search",
+                        "/text_search",
+                        "/sparse_search",
+                        "/add_sparse_vectors",
+                        "/hybrid_search",
+                        "/create_vector_field",
+                        "/add_named_vectors",
+                        "/build_vector_field_index",
+                        "/remove_vector_field_index",
+                        "/snapshot_database",
+                        "/restore_database",
+                        "/snapshot_collection",
+                        "/restore_collection",
+                        "/export_collection",
+                        "/import_collection",
+                        "/write_blob",
+                        "/delete_blob"));
         return paths;
     }
 
     @BeforeAll
     static void start() {
-        server = new TestServer(new InMemoryDatabases(false), Map.of("lynse.http.api-key", "sesame:1", "lynse.http.accepted-api-keys", "next:2, ,third"));
+        server =
+                new TestServer(
+                        new InMemoryDatabases(false),
+                        Map.of(
+                                "lynse.http.api-key",
+                                "sesame:1",
+                                "lynse.http.accepted-api-keys",
+                                "next:2, ,third"));
     }
 
     @AfterAll
@@ -59,7 +120,20 @@ class ApiKeyIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/list_databases", "/head_binary", "/tail_binary", "/read_blob", "/metrics", "/meters", "/nope", "/internal/grpc/lynse.v1.Shard/Search", "/openapi.json", "/healthz/x", "/healthz;a=b"})
+    @ValueSource(
+            strings = {
+                "/list_databases",
+                "/head_binary",
+                "/tail_binary",
+                "/read_blob",
+                "/metrics",
+                "/meters",
+                "/nope",
+                "/internal/grpc/lynse.v1.Shard/Search",
+                "/openapi.json",
+                "/healthz/x",
+                "/healthz;a=b"
+            })
     void getRoutesAndUnknownPathsRequireKey(String path) {
         assertUnauthorized(server.get(path));
     }
@@ -68,7 +142,10 @@ class ApiKeyIT {
     @ValueSource(strings = {"/", "/healthz", "/health", "/readyz"})
     void publicPathsNeedNoKey(String path) {
         assertThat(server.get(path).statusCode()).isEqualTo(200);
-        var wrong = HttpRequest.newBuilder(server.uri(path)).header("authorization", "Bearer wrong").build();
+        var wrong =
+                HttpRequest.newBuilder(server.uri(path))
+                        .header("authorization", "Bearer wrong")
+                        .build();
         assertThat(server.send(wrong).statusCode()).isEqualTo(200);
     }
 
@@ -81,12 +158,27 @@ class ApiKeyIT {
     @ParameterizedTest
     @ValueSource(strings = {"next:2", "third"})
     void acceptsAdditionalKeys(String key) {
-        for (String path : PATHS) assertThat(post(path, "Bearer " + key).statusCode()).as(path).isIn(200, 400, 404);
+        for (String path : PATHS) {
+            assertThat(post(path, "Bearer " + key).statusCode()).as(path).isIn(200, 400, 404);
+        }
         assertThat(post("/stats", basic("anyone:" + key)).statusCode()).isNotEqualTo(401);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Bearer next", "Bearer next:2,third", "bearer sesame:1", "Bearer sesame:", "Bearer sesame:12", "Bearer", "Bearer ", "sesame:1", "Basic !!!", "Basic ", "Digest x"})
+    @ValueSource(
+            strings = {
+                "Bearer next",
+                "Bearer next:2,third",
+                "bearer sesame:1",
+                "Bearer sesame:",
+                "Bearer sesame:12",
+                "Bearer",
+                "Bearer ",
+                "sesame:1",
+                "Basic !!!",
+                "Basic ",
+                "Digest x"
+            })
     void rejectsOtherAuthorizationHeaders(String authorization) {
         assertUnauthorized(post("/stats", authorization));
     }
@@ -100,22 +192,34 @@ class ApiKeyIT {
 
     private static void assertUnauthorized(HttpResponse<byte[]> response) {
         assertThat(response.statusCode()).isEqualTo(401);
-        assertThat(response.headers().firstValue("www-authenticate")).hasValue("Basic realm=\"LynseDB\"");
+        assertThat(response.headers().firstValue("www-authenticate"))
+                .hasValue("Basic realm=\"LynseDB\"");
         assertThat(response.headers().firstValue("x-request-id")).isPresent();
         String path = response.request().uri().getPath();
-        if (path.contains("binary") && !path.contains("records") && !path.contains("bulk") && !path.contains("ids") && !path.contains("upsert") || path.equals("/read_blob")) {
+        if (path.contains("binary")
+                        && !path.contains("records")
+                        && !path.contains("bulk")
+                        && !path.contains("ids")
+                        && !path.contains("upsert")
+                || path.equals("/read_blob")) {
             assertThat(text(response)).isEqualTo("Unauthorized");
         } else {
-            assertThat(text(response)).isEqualTo("{\"code\":\"unauthorized\",\"error\":\"Unauthorized\"}");
+            assertThat(text(response))
+                    .isEqualTo("{\"code\":\"unauthorized\",\"error\":\"Unauthorized\"}");
         }
     }
 
     private static String basic(String credentials) {
-        return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        return "Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
     private static HttpResponse<byte[]> post(String path, String authorization) {
-        return server.send(HttpRequest.newBuilder(server.uri(path)).header("content-type", "application/json").header("authorization", authorization)
-                .POST(BodyPublishers.ofString(C)).build());
+        return server.send(
+                HttpRequest.newBuilder(server.uri(path))
+                        .header("content-type", "application/json")
+                        .header("authorization", authorization)
+                        .POST(BodyPublishers.ofString(C))
+                        .build());
     }
 }

@@ -27,24 +27,33 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Backend operations as simple as they can be: maps under one lock, exact search over all rows. It keeps the promises of the
- * interface, so that tests of the HTTP layer see a service that behaves.
+ * Backend operations as simple as they can be: maps under one lock, exact search over all rows. It
+ * keeps the promises of the interface, so that tests of the HTTP layer see a service that behaves.
  */
-public final class InMemoryDatabases implements CatalogOperations, WriteOperations, SearchOperations, ReadOperations, MaintenanceOperations {
+public final class InMemoryDatabases
+        implements CatalogOperations,
+                WriteOperations,
+                SearchOperations,
+                ReadOperations,
+                MaintenanceOperations {
 
     private final Map<String, TreeMap<String, InMemoryCollection>> databases = new TreeMap<>();
+
     private record CachedWrite(long digest, Ids ids) {}
 
-    private final Map<List<Object>, CachedWrite> cachedWrites = new HashMap<>(); // keyed by collection id and idempotency key
+    // Keyed by collection id and idempotency key.
+    private final Map<List<Object>, CachedWrite> cachedWrites = new HashMap<>();
     private final boolean cluster;
     private long collectionIds;
     private @Nullable String unconfirmedReason;
@@ -53,13 +62,17 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     /**
      * Creates an empty instance.
      *
-     * @param cluster whether to behave like a coordinator, whose collection configurations include {@code integer_id_routing}
+     * @param cluster whether to behave like a coordinator, whose collection configurations include
+     *     {@code integer_id_routing}
      */
     public InMemoryDatabases(boolean cluster) {
         this.cluster = cluster;
     }
 
-    /** Marks all later reads as unconfirmed with the given reason. A null reason makes them confirmed again. */
+    /**
+     * Marks all later reads as unconfirmed with the given reason. A null reason makes them
+     * confirmed again.
+     */
     synchronized void unconfirmedReason(@Nullable String why) {
         unconfirmedReason = why;
     }
@@ -89,7 +102,8 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized void createDatabase(String database, boolean dropIfExists, Deadline deadline) {
+    public synchronized void createDatabase(
+            String database, boolean dropIfExists, Deadline deadline) {
         if (dropIfExists) databases.remove(database);
         databases.putIfAbsent(database, new TreeMap<>());
     }
@@ -106,20 +120,34 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
 
     @Override
     public synchronized boolean collectionExists(CollectionName name) {
-        return databases.containsKey(name.database()) && collectionsOf(name.database()).containsKey(name.collection());
+        return databases.containsKey(name.database())
+                && collectionsOf(name.database()).containsKey(name.collection());
     }
 
     @Override
-    public synchronized CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+    public synchronized CollectionInfo openCollection(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         var all = collectionsOf(name.database());
         if (dropIfExists) all.remove(name.collection());
         InMemoryCollection there = all.get(name.collection());
         if (there == null) {
-            there = new InMemoryCollection(new CollectionInfo(new CollectionId(++collectionIds), name, spec.dimension(), spec.elementType(), spec.description(), null));
+            there =
+                    new InMemoryCollection(
+                            new CollectionInfo(
+                                    new CollectionId(++collectionIds),
+                                    name,
+                                    spec.dimension(),
+                                    spec.elementType(),
+                                    spec.description(),
+                                    null));
             all.put(name.collection(), there);
         } else if (there.info().elementType() != spec.elementType()) {
-            throw invalid("dtypes", "Invalid argument: collection vector dtype " + there.info().elementType().text()
-                    + " does not match requested dtype " + spec.elementType().text());
+            throw invalid(
+                    "dtypes",
+                    "Invalid argument: collection vector dtype "
+                            + there.info().elementType().text()
+                            + " does not match requested dtype "
+                            + spec.elementType().text());
         }
         return there.info();
     }
@@ -135,12 +163,14 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized void updateDescription(CollectionName name, String description, Deadline deadline) {
+    public synchronized void updateDescription(
+            CollectionName name, String description, Deadline deadline) {
         find(name).describe(description);
     }
 
     @Override
-    public synchronized CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
+    public synchronized CollectionStats stats(
+            CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         lastRead(reading);
         return find(name).stats();
     }
@@ -149,7 +179,9 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     public synchronized IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
         if (!cluster) return IntegerRouting.ABSENT;
         CollectionStats stats = find(name).stats();
-        return new IntegerRouting(true, stats.rowsEver() == 0 ? null : stats.holdsTextIds() ? "external" : "internal");
+        return new IntegerRouting(
+                true,
+                stats.rowsEver() == 0 ? null : stats.holdsTextIds() ? "external" : "internal");
     }
 
     @Override
@@ -158,22 +190,41 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
+    public synchronized Ids write(
+            CollectionName name,
+            RowBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
         return deduplicate(name, key, RequestDigest.of(batch), () -> find(name).write(batch));
     }
 
     @Override
-    public synchronized void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
-        deduplicate(name, key, RequestDigest.of(ids, deleted), () -> {
-            find(name).setDeleted(ids, deleted);
-            return ids;
-        });
+    public synchronized void setDeleted(
+            CollectionName name,
+            Ids ids,
+            boolean deleted,
+            @Nullable IdempotencyKey key,
+            Deadline deadline) {
+        deduplicate(
+                name,
+                key,
+                RequestDigest.of(ids, deleted),
+                () -> {
+                    find(name).setDeleted(ids, deleted);
+                    return ids;
+                });
     }
 
-    private Ids deduplicate(CollectionName name, @Nullable IdempotencyKey key, long digest, Supplier<Ids> write) {
+    private Ids deduplicate(
+            CollectionName name, @Nullable IdempotencyKey key, long digest, Supplier<Ids> write) {
         if (key == null) return write.get();
         CachedWrite first = cachedWrites.get(List.of(find(name).info().id(), key));
-        if (first == null) cachedWrites.put(List.of(find(name).info().id(), key), first = new CachedWrite(digest, write.get()));
+        if (first == null) {
+            cachedWrites.put(
+                    List.of(find(name).info().id(), key),
+                    first = new CachedWrite(digest, write.get()));
+        }
         if (first.digest() != digest) throw new LynseException(new LynseError.KeyReused());
         return first.ids();
     }
@@ -184,49 +235,82 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
     }
 
     @Override
-    public synchronized SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public synchronized SearchResult search(
+            CollectionName name,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         lastRead(reading);
         InMemoryCollection collection = find(name);
-        return new SearchResult(collection.search(query.vector(), query.options()), collection.stats().holdsTextIds());
+        return new SearchResult(
+                collection.search(query.vector(), query.options()),
+                collection.stats().holdsTextIds());
     }
 
     @Override
-    public synchronized BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public synchronized BatchSearchResult batchSearch(
+            CollectionName name,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         lastRead(reading);
         InMemoryCollection collection = find(name);
         List<Hits> results = new ArrayList<>();
-        for (int row = 0; row < queries.count(); row++) results.add(collection.search(queries.row(row), options));
+        for (int row = 0; row < queries.count(); row++) {
+            results.add(collection.search(queries.row(row), options));
+        }
         return new BatchSearchResult(results, collection.stats().holdsTextIds());
     }
 
     @Override
-    public synchronized Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public synchronized Rows read(
+            CollectionName name,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         lastRead(reading);
         return find(name).read(selection, withVectors, withFields);
     }
 
     @Override
-    public synchronized boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
+    public synchronized boolean hasRow(
+            CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
         lastRead(reading);
         return find(name).has(id.get(0));
     }
 
     @Override
-    public synchronized void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
+    public synchronized void setIndex(
+            CollectionName name,
+            @Nullable IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
         InMemoryCollection collection = find(name);
-        if (mode != null && mode.approximate() && collection.stats().live() == 0) throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+        if (mode != null && mode.approximate() && collection.stats().live() == 0) {
+            throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+        }
         collection.index(mode);
     }
 
     @Override
-    public synchronized void persist(CollectionName name, Durability durability, Deadline deadline) {
+    public synchronized void persist(
+            CollectionName name, Durability durability, Deadline deadline) {
         find(name);
     }
 
     @Override
     public synchronized StoragePath storagePath(CollectionName name, Deadline deadline) {
         find(name);
-        return cluster ? new StoragePath(null, List.of(new GroupPath("sg0", "http://a:1", "/data/" + name))) : new StoragePath("/data/" + name, List.of());
+        return cluster
+                ? new StoragePath(
+                        null, List.of(new GroupPath("sg0", "http://a:1", "/data/" + name)))
+                : new StoragePath("/data/" + name, List.of());
     }
 
     private TreeMap<String, InMemoryCollection> collectionsOf(String database) {
@@ -237,7 +321,9 @@ public final class InMemoryDatabases implements CatalogOperations, WriteOperatio
 
     private InMemoryCollection find(CollectionName name) {
         InMemoryCollection collection = collectionsOf(name.database()).get(name.collection());
-        if (collection == null) throw new LynseException(new LynseError.NotFound("collection", name.collection()));
+        if (collection == null) {
+            throw new LynseException(new LynseError.NotFound("collection", name.collection()));
+        }
         return collection;
     }
 

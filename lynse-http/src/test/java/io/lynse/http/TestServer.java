@@ -5,26 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Serves the HTTP API from a real Tomcat on a free loopback port, usually backed by {@link InMemoryDatabases}. */
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Serves the HTTP API from a real Tomcat on a free loopback port, usually backed by {@link
+ * InMemoryDatabases}.
+ */
 public final class TestServer implements AutoCloseable {
 
     private final ConfigurableApplicationContext context;
@@ -42,24 +48,38 @@ public final class TestServer implements AutoCloseable {
      * @param settings Spring properties that are added to the defaults
      */
     public TestServer(InMemoryDatabases databases, Map<String, Object> settings) {
-        this(new Backend(databases, databases, databases, databases, databases), databases.cluster(), settings);
+        this(
+                new Backend(databases, databases, databases, databases, databases),
+                databases.cluster(),
+                settings);
     }
 
-    /** @param coordinator whether the server presents itself as a coordinator instead of a standalone node */
+    /**
+     * @param coordinator whether the server presents itself as a coordinator instead of a
+     *     standalone node
+     */
     public TestServer(Backend backend, boolean coordinator, Map<String, Object> settings) {
-        ServiceInfo serviceInfo = coordinator ? ServiceInfo.coordinator(() -> true) : ServiceInfo.node(Path.of("/data"), () -> true);
+        ServiceInfo serviceInfo =
+                coordinator
+                        ? ServiceInfo.coordinator(() -> true)
+                        : ServiceInfo.node(Path.of("/data"), () -> true);
         var properties = new LinkedHashMap<String, Object>();
         properties.put("server.address", "127.0.0.1");
         properties.put("server.port", 0);
         properties.put("logging.level.root", "warn");
         properties.putAll(settings);
         SpringApplication application = HttpApi.application(App.class, properties);
-        application.addInitializers(starting -> {
-            starting.getBeanFactory().registerSingleton("backend", backend);
-            starting.getBeanFactory().registerSingleton("face", serviceInfo);
-        });
+        application.addInitializers(
+                starting -> {
+                    starting.getBeanFactory().registerSingleton("backend", backend);
+                    starting.getBeanFactory().registerSingleton("face", serviceInfo);
+                });
         context = application.run();
-        base = URI.create("http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port"));
+        base =
+                URI.create(
+                        "http://127.0.0.1:"
+                                + context.getEnvironment()
+                                        .getRequiredProperty("local.server.port"));
     }
 
     public <T> T bean(Class<T> type) {
@@ -75,11 +95,19 @@ public final class TestServer implements AutoCloseable {
     }
 
     public HttpResponse<byte[]> json(String path, String body) {
-        return send(HttpRequest.newBuilder(uri(path)).header("content-type", "application/json").POST(BodyPublishers.ofString(body)).build());
+        return send(
+                HttpRequest.newBuilder(uri(path))
+                        .header("content-type", "application/json")
+                        .POST(BodyPublishers.ofString(body))
+                        .build());
     }
 
     public HttpResponse<byte[]> binary(String path, byte[] body) {
-        return send(HttpRequest.newBuilder(uri(path)).header("content-type", "application/octet-stream").POST(BodyPublishers.ofByteArray(body)).build());
+        return send(
+                HttpRequest.newBuilder(uri(path))
+                        .header("content-type", "application/octet-stream")
+                        .POST(BodyPublishers.ofByteArray(body))
+                        .build());
     }
 
     /** Posts JSON, asserts success and returns the {@code params} of the response. */

@@ -3,22 +3,29 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+
+import org.bouncycastle.crypto.digests.Blake2bDigest;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.bouncycastle.crypto.digests.Blake2bDigest;
 
 /**
- * Computes the bucket of a row. The bucket is the 8-byte BLAKE2b digest of {@code DB/COLL/int:N} or {@code DB/COLL/str:TEXT}, read as an unsigned little-endian number, modulo the bucket count. Generated and client-supplied integer ids use the same key.
- * <p>An instance serves one collection and is not thread-safe. It reuses its digest and buffers to avoid allocations per row.
+ * Computes the bucket of a row. The bucket is the 8-byte BLAKE2b digest of {@code DB/COLL/int:N} or
+ * {@code DB/COLL/str:TEXT}, read as an unsigned little-endian number, modulo the bucket count.
+ * Generated and client-supplied integer ids use the same key.
+ *
+ * <p>An instance serves one collection and is not thread-safe. It reuses its digest and buffers to
+ * avoid allocations per row.
  */
 public final class BucketHash {
 
     private static final int DIGEST_BYTES = 8;
     private static final int DECIMAL_DIGITS_MAX = 19;
-    private static final VarHandle LITTLE_ENDIAN_LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LITTLE_ENDIAN_LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Blake2bDigest digest = new Blake2bDigest(DIGEST_BYTES * Byte.SIZE);
     private final byte[] out = new byte[DIGEST_BYTES];
@@ -62,8 +69,11 @@ public final class BucketHash {
     /** Returns the bucket of every row, in row order. */
     public int[] bucketsOf(Ids ids) {
         var buckets = new int[ids.size()];
-        if (ids.allInts()) Arrays.setAll(buckets, row -> bucketOf(ids.intAt(row)));
-        else Arrays.setAll(buckets, row -> bucketOf(ids.get(row)));
+        if (ids.allInts()) {
+            Arrays.setAll(buckets, row -> bucketOf(ids.intAt(row)));
+        } else {
+            Arrays.setAll(buckets, row -> bucketOf(ids.get(row)));
+        }
         return buckets;
     }
 

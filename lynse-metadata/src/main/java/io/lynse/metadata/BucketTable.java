@@ -1,12 +1,17 @@
 package io.lynse.metadata;
 
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** The immutable routing table of one collection, which assigns each bucket to a shard group. It uses two bytes per bucket, because thousands of collections with 4,096 buckets each must fit into one image. */
+/**
+ * The immutable routing table of one collection, which assigns each bucket to a shard group. It
+ * uses two bytes per bucket, because thousands of collections with 4,096 buckets each must fit into
+ * one image.
+ */
 public final class BucketTable {
 
     private static final int GROUPS_MAX = Short.MAX_VALUE;
@@ -21,10 +26,16 @@ public final class BucketTable {
 
     /** Returns a table that assigns bucket i to group i modulo the number of groups. */
     public static BucketTable striped(List<ShardGroupId> groups, int bucketCount) {
-        if (groups.isEmpty() || groups.size() > GROUPS_MAX) throw new IllegalArgumentException("invalid number of shard groups: " + groups.size());
-        if (bucketCount < 1) throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
+        if (groups.isEmpty() || groups.size() > GROUPS_MAX) {
+            throw new IllegalArgumentException("invalid number of shard groups: " + groups.size());
+        }
+        if (bucketCount < 1) {
+            throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
+        }
         var owners = new short[bucketCount];
-        for (int bucket = 0; bucket < bucketCount; bucket++) owners[bucket] = (short) (bucket % groups.size());
+        for (int bucket = 0; bucket < bucketCount; bucket++) {
+            owners[bucket] = (short) (bucket % groups.size());
+        }
         return new BucketTable(List.copyOf(groups), owners);
     }
 
@@ -34,11 +45,14 @@ public final class BucketTable {
      * @param groupOfBucket one group per bucket
      */
     public static BucketTable of(List<ShardGroupId> groupOfBucket) {
-        if (groupOfBucket.isEmpty()) throw new IllegalArgumentException("a bucket table must have at least one bucket");
+        if (groupOfBucket.isEmpty()) {
+            throw new IllegalArgumentException("a bucket table must have at least one bucket");
+        }
         var numbers = new LinkedHashMap<ShardGroupId, Short>();
         var owners = new short[groupOfBucket.size()];
         for (int bucket = 0; bucket < owners.length; bucket++) {
-            owners[bucket] = numbers.computeIfAbsent(groupOfBucket.get(bucket), _ -> (short) numbers.size());
+            owners[bucket] =
+                    numbers.computeIfAbsent(groupOfBucket.get(bucket), _ -> (short) numbers.size());
         }
         return new BucketTable(List.copyOf(numbers.keySet()), owners);
     }
@@ -78,7 +92,9 @@ public final class BucketTable {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof BucketTable that && groups.equals(that.groups) && Arrays.equals(owners, that.owners);
+        return other instanceof BucketTable that
+                && groups.equals(that.groups)
+                && Arrays.equals(owners, that.owners);
     }
 
     @Override

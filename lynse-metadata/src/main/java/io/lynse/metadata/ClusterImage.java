@@ -4,6 +4,9 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,18 +17,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of the cluster metadata. {@link #apply} returns the next one.
  *
- * @param metaEpoch the version that orders the images of a cluster; every record increments it, except those about coordinators and the lease
+ * @param metaEpoch the version that orders the images of a cluster; every record increments it,
+ *     except those about coordinators and the lease
  * @param bucketCount the number of buckets of new collections
  * @param durability the conditions for acknowledging a write
  * @param databases the database names, sorted
  * @param collections the collections by full name
- * @param groups the shard groups in configuration order, which is also the order in which buckets are assigned
- * @param nextCollectionId the next free collection id; ids are never reused, so rows of a dropped collection cannot reappear
+ * @param groups the shard groups in configuration order, which is also the order in which buckets
+ *     are assigned
+ * @param nextCollectionId the next free collection id; ids are never reused, so rows of a dropped
+ *     collection cannot reappear
  * @param lease the coordinator lease
  * @param coordinators the coordinators, in order of first announcement
  */
@@ -41,12 +46,19 @@ public record ClusterImage(
         LeaseImage lease,
         Map<LeaseImage.Holder, CoordinatorImage> coordinators) {
 
-    /** Recovery advances counters by this amount. It exceeds any distance between the lost history and the surviving image. */
+    /**
+     * Recovery advances counters by this amount. It exceeds any distance between the lost history
+     * and the surviving image.
+     */
     private static final long RECOVERY_GAP = 1_000_000;
 
     public ClusterImage {
-        if (groups.isEmpty()) throw new IllegalArgumentException("a cluster must have at least one shard group");
-        if (bucketCount < 1) throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
+        if (groups.isEmpty()) {
+            throw new IllegalArgumentException("a cluster must have at least one shard group");
+        }
+        if (bucketCount < 1) {
+            throw new IllegalArgumentException("bucket_count must be at least 1: " + bucketCount);
+        }
         databases = Collections.unmodifiableNavigableSet(new TreeSet<>(databases));
         collections = Collections.unmodifiableNavigableMap(new TreeMap<>(collections));
         groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
@@ -54,22 +66,67 @@ public record ClusterImage(
     }
 
     /** Returns the image of a new, empty cluster. */
-    public static ClusterImage initial(String clusterId, int bucketCount, Durability durability, List<ShardGroupImage> groups) {
+    public static ClusterImage initial(
+            String clusterId,
+            int bucketCount,
+            Durability durability,
+            List<ShardGroupImage> groups) {
         var byName = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         groups.forEach(group -> byName.put(group.id(), group));
-        return new ClusterImage(clusterId, 1, bucketCount, durability, new TreeSet<>(), new TreeMap<>(), byName, 1, LeaseImage.NONE, Map.of());
+        return new ClusterImage(
+                clusterId,
+                1,
+                bucketCount,
+                durability,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                byName,
+                1,
+                LeaseImage.NONE,
+                Map.of());
     }
 
-    /** Returns this image as the start of a new history, after the metadata was lost. The image may lack the latest changes. Its counters therefore skip ahead, so that no value is reused, and all replicas are marked stale. */
+    /**
+     * Returns this image as the start of a new history, after the metadata was lost. The image may
+     * lack the latest changes. Its counters therefore skip ahead, so that no value is reused, and
+     * all replicas are marked stale.
+     */
     public ClusterImage recovered() {
         var staleGroups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
-        groups.forEach((id, group) -> staleGroups.put(id, new ShardGroupImage(id, group.primary(), group.epoch(), group.version() + RECOVERY_GAP,
-                group.replicas().stream().map(replica -> new ReplicaImage(replica.member(), ReplicaState.STALE)).toList(), group.floor())));
+        groups.forEach(
+                (id, group) ->
+                        staleGroups.put(
+                                id,
+                                new ShardGroupImage(
+                                        id,
+                                        group.primary(),
+                                        group.epoch(),
+                                        group.version() + RECOVERY_GAP,
+                                        group.replicas().stream()
+                                                .map(
+                                                        replica ->
+                                                                new ReplicaImage(
+                                                                        replica.member(),
+                                                                        ReplicaState.STALE))
+                                                .toList(),
+                                        group.floor())));
         // If no coordinator ever took the lease, the recovered cluster needs none either.
-        var vacantLease = lease.epoch().equals(LeaseEpoch.NONE) ? LeaseImage.NONE : new LeaseImage(new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
+        var vacantLease =
+                lease.epoch().equals(LeaseEpoch.NONE)
+                        ? LeaseImage.NONE
+                        : new LeaseImage(
+                                new LeaseEpoch(lease.epoch().value() + RECOVERY_GAP), null, 0);
         return new ClusterImage(
-                clusterId, metaEpoch + RECOVERY_GAP, bucketCount, durability, databases, collections, staleGroups,
-                nextCollectionId + RECOVERY_GAP, vacantLease, Map.of());
+                clusterId,
+                metaEpoch + RECOVERY_GAP,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                staleGroups,
+                nextCollectionId + RECOVERY_GAP,
+                vacantLease,
+                Map.of());
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
@@ -77,18 +134,23 @@ public record ClusterImage(
     }
 
     public Optional<CollectionImage> collection(CollectionId id) {
-        return collections.values().stream().filter(collection -> collection.id().equals(id)).findFirst();
+        return collections.values().stream()
+                .filter(collection -> collection.id().equals(id))
+                .findFirst();
     }
 
     /** Returns the collections of a database, sorted by name. */
     public List<CollectionImage> collectionsOf(String database) {
-        return collections.values().stream().filter(collection -> collection.name().database().equals(database)).toList();
+        return collections.values().stream()
+                .filter(collection -> collection.name().database().equals(database))
+                .toList();
     }
 
     /**
      * Returns a shard group.
      *
-     * @throws IllegalArgumentException if the group does not exist, which means that a bucket table is inconsistent
+     * @throws IllegalArgumentException if the group does not exist, which means that a bucket table
+     *     is inconsistent
      */
     public ShardGroupImage group(ShardGroupId id) {
         ShardGroupImage group = groups.get(id);
@@ -96,55 +158,93 @@ public record ClusterImage(
         return group;
     }
 
-    /** Returns the image after applying a record. This never fails, because the record has already been validated. */
+    /**
+     * Returns the image after applying a record. This never fails, because the record has already
+     * been validated.
+     */
     public ClusterImage apply(MetadataRecord record) {
         return switch (record) {
-            case MetadataRecord.DatabaseCreated(String database) -> withDatabases(changed(databases, set -> set.add(database)), collections);
+            case MetadataRecord.DatabaseCreated(String database) ->
+                    withDatabases(changed(databases, set -> set.add(database)), collections);
             case MetadataRecord.DatabaseDropped(String database) -> {
                 var remaining = new TreeMap<>(collections);
-                remaining.values().removeIf(collection -> collection.name().database().equals(database));
+                remaining
+                        .values()
+                        .removeIf(collection -> collection.name().database().equals(database));
                 yield withDatabases(changed(databases, set -> set.remove(database)), remaining);
             }
             case MetadataRecord.CollectionDeclared(CollectionImage declared) -> {
                 var extended = new TreeMap<>(collections);
                 extended.put(declared.name().toString(), declared);
                 yield new ClusterImage(
-                        clusterId, metaEpoch + 1, bucketCount, durability, databases, extended, groups,
-                        Math.max(nextCollectionId, declared.id().value() + 1), lease, coordinators);
+                        clusterId,
+                        metaEpoch + 1,
+                        bucketCount,
+                        durability,
+                        databases,
+                        extended,
+                        groups,
+                        Math.max(nextCollectionId, declared.id().value() + 1),
+                        lease,
+                        coordinators);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) -> {
                 var remaining = new TreeMap<>(collections);
                 remaining.values().removeIf(collection -> collection.id().equals(id));
                 yield withDatabases(databases, remaining);
             }
-            case MetadataRecord.DimensionFixed(CollectionId id, int dimension) -> with(id, old -> old.withDimension(dimension));
-            case MetadataRecord.IndexSet(CollectionId id, var mode, String parameters) -> with(id, old -> old.withIndex(mode, parameters));
-            case MetadataRecord.DescriptionUpdated(CollectionId id, String text) -> with(id, old -> old.withDescription(text));
-            case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) -> with(id, old -> old.withNextId(first + count));
+            case MetadataRecord.DimensionFixed(CollectionId id, int dimension) ->
+                    with(id, old -> old.withDimension(dimension));
+            case MetadataRecord.IndexSet(CollectionId id, var mode, String parameters) ->
+                    with(id, old -> old.withIndex(mode, parameters));
+            case MetadataRecord.DescriptionUpdated(CollectionId id, String text) ->
+                    with(id, old -> old.withDescription(text));
+            case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) ->
+                    with(id, old -> old.withNextId(first + count));
             case MetadataRecord.GroupAdded(ShardGroupImage added) -> {
                 var extended = new LinkedHashMap<>(groups);
                 extended.put(added.id(), added);
                 yield withGroups(extended);
             }
-            case MetadataRecord.ReplicasChanged(ShardGroupId group, var replicas) -> with(group, old -> old.withReplicas(replicas));
+            case MetadataRecord.ReplicasChanged(ShardGroupId group, var replicas) ->
+                    with(group, old -> old.withReplicas(replicas));
             case MetadataRecord.MinActiveMembersSet(int minimum) -> {
-                // Increment every group's version, so that a MarkStale proposed under the old minimum is rejected and must be decided again.
+                // Increment every group's version, so that a MarkStale proposed under the old
+                // minimum is rejected and must be decided again.
                 var bumped = new LinkedHashMap<>(groups);
                 bumped.replaceAll((_, group) -> group.withReplicas(group.replicas()));
                 yield new ClusterImage(
-                        clusterId, metaEpoch + 1, bucketCount, new Durability(durability.synchronous(), minimum), databases, collections, bumped,
-                        nextCollectionId, lease, coordinators);
+                        clusterId,
+                        metaEpoch + 1,
+                        bucketCount,
+                        new Durability(durability.synchronous(), minimum),
+                        databases,
+                        collections,
+                        bumped,
+                        nextCollectionId,
+                        lease,
+                        coordinators);
             }
             case MetadataRecord.NodeBound(ShardGroupId group, String uri, NodeId node) ->
-                with(group, old -> old.bound(uri, node));
-            case MetadataRecord.PrimaryPromoted(ShardGroupId group, MemberImage primary, var epoch, var others, var floor) ->
-                with(group, old -> old.promoted(primary, epoch, others, floor));
-            case MetadataRecord.ReplicaMarked(ShardGroupId group, MemberImage member, var state, var floor) ->
-                with(group, old -> old.marked(member, state, floor));
+                    with(group, old -> old.bound(uri, node));
+            case MetadataRecord.PrimaryPromoted(
+                            ShardGroupId group,
+                            MemberImage primary,
+                            var epoch,
+                            var others,
+                            var floor) ->
+                    with(group, old -> old.promoted(primary, epoch, others, floor));
+            case MetadataRecord.ReplicaMarked(
+                            ShardGroupId group,
+                            MemberImage member,
+                            var state,
+                            var floor) ->
+                    with(group, old -> old.marked(member, state, floor));
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
                 var extended = new LinkedHashMap<>(coordinators);
-                extended.put(announced.process(), announced); // a known coordinator keeps its position
+                // A known coordinator keeps its position.
+                extended.put(announced.process(), announced);
                 yield with(lease, extended);
             }
             case MetadataRecord.CoordinatorRetired(LeaseImage.Holder process) -> {
@@ -157,7 +257,9 @@ public record ClusterImage(
 
     private ClusterImage with(CollectionId id, UnaryOperator<CollectionImage> change) {
         var changed = new TreeMap<>(collections);
-        changed.replaceAll((_, collection) -> collection.id().equals(id) ? change.apply(collection) : collection);
+        changed.replaceAll(
+                (_, collection) ->
+                        collection.id().equals(id) ? change.apply(collection) : collection);
         return withDatabases(databases, changed);
     }
 
@@ -168,18 +270,50 @@ public record ClusterImage(
     }
 
     private ClusterImage withGroups(Map<ShardGroupId, ShardGroupImage> changed) {
-        return new ClusterImage(clusterId, metaEpoch + 1, bucketCount, durability, databases, collections, changed, nextCollectionId, lease, coordinators);
+        return new ClusterImage(
+                clusterId,
+                metaEpoch + 1,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                changed,
+                nextCollectionId,
+                lease,
+                coordinators);
     }
 
-    private ClusterImage withDatabases(NavigableSet<String> names, NavigableMap<String, CollectionImage> declared) {
-        return new ClusterImage(clusterId, metaEpoch + 1, bucketCount, durability, names, declared, groups, nextCollectionId, lease, coordinators);
+    private ClusterImage withDatabases(
+            NavigableSet<String> names, NavigableMap<String, CollectionImage> declared) {
+        return new ClusterImage(
+                clusterId,
+                metaEpoch + 1,
+                bucketCount,
+                durability,
+                names,
+                declared,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators);
     }
 
     private ClusterImage with(LeaseImage next, Map<LeaseImage.Holder, CoordinatorImage> present) {
-        return new ClusterImage(clusterId, metaEpoch, bucketCount, durability, databases, collections, groups, nextCollectionId, next, present);
+        return new ClusterImage(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                next,
+                present);
     }
 
-    private static NavigableSet<String> changed(NavigableSet<String> set, java.util.function.Consumer<NavigableSet<String>> change) {
+    private static NavigableSet<String> changed(
+            NavigableSet<String> set, java.util.function.Consumer<NavigableSet<String>> change) {
         var copy = new TreeSet<>(set);
         change.accept(copy);
         return copy;

@@ -5,6 +5,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.IndexMode;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,12 @@ public record CollectionImage(
     public static final String NO_PARAMETERS = "{}";
 
     public CollectionImage {
-        if (dimension < 0) throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
-        if (nextId < 0) throw new IllegalArgumentException("next_id must not be negative: " + nextId);
+        if (dimension < 0) {
+            throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
+        }
+        if (nextId < 0) {
+            throw new IllegalArgumentException("next_id must not be negative: " + nextId);
+        }
     }
 
     public CollectionInfo info() {
@@ -38,18 +43,38 @@ public record CollectionImage(
     }
 
     CollectionImage withDimension(int fixed) {
-        return new CollectionImage(id, name, fixed, elementType, description, indexMode, indexParameters, table, nextId);
+        return new CollectionImage(
+                id,
+                name,
+                fixed,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                table,
+                nextId);
     }
 
     CollectionImage withDescription(String text) {
-        return new CollectionImage(id, name, dimension, elementType, text, indexMode, indexParameters, table, nextId);
+        return new CollectionImage(
+                id, name, dimension, elementType, text, indexMode, indexParameters, table, nextId);
     }
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
-        return new CollectionImage(id, name, dimension, elementType, description, mode, parameters, table, nextId);
+        return new CollectionImage(
+                id, name, dimension, elementType, description, mode, parameters, table, nextId);
     }
 
     CollectionImage withNextId(long next) {
-        return new CollectionImage(id, name, dimension, elementType, description, indexMode, indexParameters, table, next);
+        return new CollectionImage(
+                id,
+                name,
+                dimension,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                table,
+                next);
     }
 }

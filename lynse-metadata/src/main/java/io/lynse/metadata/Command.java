@@ -8,10 +8,15 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/** A request to change the cluster metadata. {@link Decision#decide} defines when each command is accepted. */
+import java.util.List;
+
+/**
+ * A request to change the cluster metadata. {@link Decision#decide} defines when each command is
+ * accepted.
+ */
 public sealed interface Command {
 
     /** Creates a database. Has no effect if it exists. */
@@ -25,12 +30,17 @@ public sealed interface Command {
      *
      * @param indexMode the initial index, or null for none
      */
-    record DeclareCollection(CollectionName name, CollectionSpec spec, @Nullable IndexMode indexMode) implements Command {}
+    record DeclareCollection(
+            CollectionName name, CollectionSpec spec, @Nullable IndexMode indexMode)
+            implements Command {}
 
     /** Drops a collection. Has no effect if it does not exist. */
     record DropCollection(CollectionName name) implements Command {}
 
-    /** Sets the dimension of a collection before its first write to any group. Rejected if the collection has a different dimension. */
+    /**
+     * Sets the dimension of a collection before its first write to any group. Rejected if the
+     * collection has a different dimension.
+     */
     record FixDimension(CollectionId collection, int dimension) implements Command {}
 
     /**
@@ -38,36 +48,50 @@ public sealed interface Command {
      *
      * @param mode the index mode, or null to remove the index
      */
-    record SetIndex(CollectionId collection, @Nullable IndexMode mode, String parameters) implements Command {}
+    record SetIndex(CollectionId collection, @Nullable IndexMode mode, String parameters)
+            implements Command {}
 
     record UpdateDescription(CollectionId collection, String description) implements Command {}
 
     /** Permanently allocates {@code count} integer ids, none below {@code atLeast}. */
     record AllocateIds(CollectionId collection, long count, long atLeast) implements Command {}
 
-    /** Adds a shard group of empty nodes. New collections use it, and existing collections keep their routing tables. Has no effect if the group exists with the same members, whatever their current roles. */
+    /**
+     * Adds a shard group of empty nodes. New collections use it, and existing collections keep
+     * their routing tables. Has no effect if the group exists with the same members, whatever their
+     * current roles.
+     */
     record AddGroup(ShardGroupId group, String primary, List<String> replicas) implements Command {
         public AddGroup {
             replicas = List.copyOf(replicas);
         }
     }
 
-    /** Adds a replica, which is stale until the primary reports that it has caught up. Has no effect if it is already a member. */
+    /**
+     * Adds a replica, which is stale until the primary reports that it has caught up. Has no effect
+     * if it is already a member.
+     */
     record AddReplica(ShardGroupId group, String uri) implements Command {}
 
     /** Permanently removes a replica from its group. Has no effect if it is not a member. */
     record RemoveReplica(ShardGroupId group, String uri) implements Command {}
 
     /**
-     * Changes the address of a member that keeps its disk. Repeating a completed move is not an error.
+     * Changes the address of a member that keeps its disk. Repeating a completed move is not an
+     * error.
      *
      * @param member the member as currently recorded
      * @param uri the new address
      * @param expected as in {@link Promote}; a moved primary starts a new epoch
      */
-    record MoveMember(ShardGroupId group, MemberImage member, String uri, Epoch expected, Epoch seen) implements Command {}
+    record MoveMember(
+            ShardGroupId group, MemberImage member, String uri, Epoch expected, Epoch seen)
+            implements Command {}
 
-    /** Sets, for all groups, the minimum number of in-sync members needed to accept writes. The count includes the primary. */
+    /**
+     * Sets, for all groups, the minimum number of in-sync members needed to accept writes. The
+     * count includes the primary.
+     */
     record SetMinActiveMembers(int minActiveMembers) implements Command {}
 
     /** Binds a member's address to the node id first seen there. */
@@ -76,60 +100,94 @@ public sealed interface Command {
     /**
      * Makes an in-sync member the primary of a new epoch.
      *
-     * @param expected the epoch on which the decision was based; the command is rejected if the group is in another epoch
+     * @param expected the epoch on which the decision was based; the command is rejected if the
+     *     group is in another epoch
      * @param seen the highest epoch that the candidate has seen, which the new epoch must exceed
      * @param committed the candidate's committed LSN, which raises the group's floor
      */
-    record Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed) implements Command {
+    record Promote(
+            ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed)
+            implements Command {
         /** Creates a promotion that leaves the floor unchanged. */
         public Promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) {
             this(group, candidate, expected, seen, Lsn.NONE);
         }
     }
 
-    /** A planned {@link Promote}. The old primary has handed over and has every acknowledged write, so it stays in sync. */
-    record SwitchOver(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) implements Command {}
-
-    /** An operator's promotion of a member that is not in sync. Acknowledged writes may be lost. All other members become stale. */
-    record ForcePromote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) implements Command {}
-
-    /** The primary of {@code epoch} has added a caught-up replica to its in-sync set. The command is accepted only if the group still has the given version. At most one of two concurrent commands takes effect, and a delayed command never does (rule 2 in docs/internals/replication-model.md). */
-    record MarkActive(ShardGroupId group, MemberImage member, Epoch epoch, long version) implements Command {}
+    /**
+     * A planned {@link Promote}. The old primary has handed over and has every acknowledged write,
+     * so it stays in sync.
+     */
+    record SwitchOver(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen)
+            implements Command {}
 
     /**
-     * The primary of {@code epoch} asks to remove a member from the in-sync set. The version is checked as for {@link MarkActive}, and incremented even if the member is already stale.
+     * An operator's promotion of a member that is not in sync. Acknowledged writes may be lost. All
+     * other members become stale.
+     */
+    record ForcePromote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen)
+            implements Command {}
+
+    /**
+     * The primary of {@code epoch} has added a caught-up replica to its in-sync set. The command is
+     * accepted only if the group still has the given version. At most one of two concurrent
+     * commands takes effect, and a delayed command never does (rule 2 in
+     * docs/internals/replication-model.md).
+     */
+    record MarkActive(ShardGroupId group, MemberImage member, Epoch epoch, long version)
+            implements Command {}
+
+    /**
+     * The primary of {@code epoch} asks to remove a member from the in-sync set. The version is
+     * checked as for {@link MarkActive}, and incremented even if the member is already stale.
      *
      * @param committed the primary's committed LSN, which raises the group's floor
      */
-    record MarkStale(ShardGroupId group, MemberImage member, Epoch epoch, long version, Lsn committed) implements Command {
+    record MarkStale(
+            ShardGroupId group, MemberImage member, Epoch epoch, long version, Lsn committed)
+            implements Command {
         /** Creates a command that leaves the floor unchanged. */
         public MarkStale(ShardGroupId group, MemberImage member, Epoch epoch, long version) {
             this(group, member, epoch, version, Lsn.NONE);
         }
     }
 
-    /** Takes over the lease if its epoch and renewal count are still as observed. Checking only the epoch could take over a lease that was just renewed. */
-    record AcquireLease(LeaseImage.Holder holder, LeaseEpoch seen, long renewalsSeen) implements Command {}
+    /**
+     * Takes over the lease if its epoch and renewal count are still as observed. Checking only the
+     * epoch could take over a lease that was just renewed.
+     */
+    record AcquireLease(LeaseImage.Holder holder, LeaseEpoch seen, long renewalsSeen)
+            implements Command {}
 
     record RenewLease(LeaseImage.Holder holder, LeaseEpoch epoch) implements Command {}
 
     /** Releases the lease, so that the next coordinator need not wait for it to expire. */
     record ReleaseLease(LeaseImage.Holder holder, LeaseEpoch epoch) implements Command {}
 
-    /** A coordinator's periodic heartbeat. The first announcement adds the coordinator at the end of the list. */
+    /**
+     * A coordinator's periodic heartbeat. The first announcement adds the coordinator at the end of
+     * the list.
+     */
     record AnnounceCoordinator(LeaseImage.Holder process, String uri) implements Command {}
 
     /**
      * Removes a coordinator that has stopped or has been unresponsive for a long time.
      *
-     * @param announcements the observed announcement count; the command is rejected if the coordinator has announced itself since
+     * @param announcements the observed announcement count; the command is rejected if the
+     *     coordinator has announced itself since
      */
     record RetireCoordinator(LeaseImage.Holder process, long announcements) implements Command {}
 
-    /** A command of the leading coordinator, fenced by its lease epoch. Rejected if the lease has changed hands since. */
+    /**
+     * A command of the leading coordinator, fenced by its lease epoch. Rejected if the lease has
+     * changed hands since.
+     */
     record UnderLease(LeaseEpoch lease, Command command) implements Command {
         public UnderLease {
-            if (command instanceof UnderLease) throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
+            if (command instanceof UnderLease) {
+                throw new IllegalArgumentException(
+                        "a lease-fenced command cannot wrap another one");
+            }
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.lynse.metadata;
 
 /**
- * A coordinator that has announced itself. The record has no timestamp. Each observer measures, on its own monotonic clock, the time since it saw {@code announcements} increase.
+ * A coordinator that has announced itself. The record has no timestamp. Each observer measures, on
+ * its own monotonic clock, the time since it saw {@code announcements} increase.
  *
  * @param process the process identity; two processes with the same coordinator id are distinct
  * @param uri the address for other coordinators and operators
@@ -9,6 +10,8 @@ package io.lynse.metadata;
  */
 public record CoordinatorImage(LeaseImage.Holder process, String uri, long announcements) {
     public CoordinatorImage {
-        if (uri.isBlank()) throw new IllegalArgumentException("a coordinator's address must not be blank");
+        if (uri.isBlank()) {
+            throw new IllegalArgumentException("a coordinator's address must not be blank");
+        }
     }
 }

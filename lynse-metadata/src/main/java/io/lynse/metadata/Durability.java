@@ -1,10 +1,13 @@
 package io.lynse.metadata;
 
 /**
- * The cluster-wide conditions for acknowledging a write. They are set when the cluster is created. An operator can change only the minimum later.
+ * The cluster-wide conditions for acknowledging a write. They are set when the cluster is created.
+ * An operator can change only the minimum later.
  *
- * @param synchronous whether a write waits for the in-sync replicas; if not, replication is asynchronous and only an operator can promote a replica
- * @param minActiveMembers the minimum number of in-sync members, including the primary, that a group needs to accept writes
+ * @param synchronous whether a write waits for the in-sync replicas; if not, replication is
+ *     asynchronous and only an operator can promote a replica
+ * @param minActiveMembers the minimum number of in-sync members, including the primary, that a
+ *     group needs to accept writes
  */
 public record Durability(boolean synchronous, int minActiveMembers) {
 
@@ -14,14 +17,23 @@ public record Durability(boolean synchronous, int minActiveMembers) {
     public static final Durability ASYNC = new Durability(false, 1);
 
     public Durability {
-        if (minActiveMembers < 1) throw new IllegalArgumentException("min_active_members must be at least 1: " + minActiveMembers);
+        if (minActiveMembers < 1) {
+            throw new IllegalArgumentException(
+                    "min_active_members must be at least 1: " + minActiveMembers);
+        }
         if (!synchronous && minActiveMembers > 1) {
-            throw new IllegalArgumentException("min_active_members is " + minActiveMembers
-                    + ", but with write_mirror_replicas false no replica is ever active: remove one of the two settings");
+            throw new IllegalArgumentException(
+                    "min_active_members is "
+                            + minActiveMembers
+                            + ", but with write_mirror_replicas false no replica is ever active:"
+                            + " remove one of the two settings");
         }
     }
 
-    /** Returns a replica's state as the API shows it. Asynchronous replicas are neither active nor stale. */
+    /**
+     * Returns a replica's state as the API shows it. Asynchronous replicas are neither active nor
+     * stale.
+     */
     public String stateText(ReplicaState state) {
         return synchronous ? state.text() : "async";
     }

@@ -1,13 +1,18 @@
 package io.lynse.metadata;
 
-/** The term of the coordinator lease. It increases whenever the lease changes hands, and commands with a lower one are rejected. */
+/**
+ * The term of the coordinator lease. It increases whenever the lease changes hands, and commands
+ * with a lower one are rejected.
+ */
 public record LeaseEpoch(long value) implements Comparable<LeaseEpoch> {
 
     /** No coordinator has ever held the lease. */
     public static final LeaseEpoch NONE = new LeaseEpoch(0);
 
     public LeaseEpoch {
-        if (value < 0) throw new IllegalArgumentException("a lease epoch must not be negative: " + value);
+        if (value < 0) {
+            throw new IllegalArgumentException("a lease epoch must not be negative: " + value);
+        }
     }
 
     public LeaseEpoch next() {

@@ -3,7 +3,10 @@ package io.lynse.metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of the leading coordinator. The record has no timestamp, and each coordinator uses its own monotonic clock. The holder measures validity from before it sent a renewal. The others measure from when they saw {@code renewals} change (rules 13 and 14 in docs/internals/replication-model.md).
+ * The lease of the leading coordinator. The record has no timestamp, and each coordinator uses its
+ * own monotonic clock. The holder measures validity from before it sent a renewal. The others
+ * measure from when they saw {@code renewals} change (rules 13 and 14 in
+ * docs/internals/replication-model.md).
  *
  * @param holder the current holder, or null if the lease was released or never taken
  * @param renewals the number of renewals in this epoch
@@ -16,11 +19,15 @@ public record LeaseImage(LeaseEpoch epoch, @Nullable Holder holder, long renewal
      * The identity of a coordinator process.
      *
      * @param coordinator the configured coordinator id
-     * @param incarnation a random value chosen at each start, so that two processes with the same id are distinct holders
+     * @param incarnation a random value chosen at each start, so that two processes with the same
+     *     id are distinct holders
      */
     public record Holder(String coordinator, String incarnation) {
         public Holder {
-            if (coordinator.isBlank() || incarnation.isBlank()) throw new IllegalArgumentException("a lease holder must have an id and an incarnation");
+            if (coordinator.isBlank() || incarnation.isBlank()) {
+                throw new IllegalArgumentException(
+                        "a lease holder must have an id and an incarnation");
+            }
         }
 
         @Override

@@ -1,11 +1,14 @@
 package io.lynse.metadata;
 
 import io.lynse.model.cluster.NodeId;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
- * A member of a shard group, identified by both address and node id. An address alone does not identify a node.
+ * A member of a shard group, identified by both address and node id. An address alone does not
+ * identify a node.
  *
  * @param uri {@code http://host:port}, without a trailing slash
  * @param nodeId the node first seen at that address, or null if none has been seen yet
@@ -13,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 public record MemberImage(String uri, @Nullable NodeId nodeId) {
 
     public MemberImage {
-        if (uri.isBlank()) throw new IllegalArgumentException("a member's address must not be blank");
+        if (uri.isBlank()) {
+            throw new IllegalArgumentException("a member's address must not be blank");
+        }
     }
 
     /** Returns whether this member is bound to the given node id. */

@@ -6,10 +6,15 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/** A metadata change that has been accepted. Applying a record never fails, so every replica of the image reaches the same state. */
+import java.util.List;
+
+/**
+ * A metadata change that has been accepted. Applying a record never fails, so every replica of the
+ * image reaches the same state.
+ */
 public sealed interface MetadataRecord {
 
     record DatabaseCreated(String database) implements MetadataRecord {}
@@ -23,12 +28,15 @@ public sealed interface MetadataRecord {
 
     record DimensionFixed(CollectionId collection, int dimension) implements MetadataRecord {}
 
-    record IndexSet(CollectionId collection, @Nullable IndexMode mode, String parameters) implements MetadataRecord {}
+    record IndexSet(CollectionId collection, @Nullable IndexMode mode, String parameters)
+            implements MetadataRecord {}
 
-    record DescriptionUpdated(CollectionId collection, String description) implements MetadataRecord {}
+    record DescriptionUpdated(CollectionId collection, String description)
+            implements MetadataRecord {}
 
     /** The ids from {@code first} to {@code first + count - 1} were allocated. */
-    record IdsAllocated(CollectionId collection, long first, long count) implements MetadataRecord {}
+    record IdsAllocated(CollectionId collection, long first, long count)
+            implements MetadataRecord {}
 
     /** A shard group was added. It gets buckets only in collections that are created later. */
     record GroupAdded(ShardGroupImage group) implements MetadataRecord {}
@@ -38,7 +46,8 @@ public sealed interface MetadataRecord {
      *
      * @param replicas the complete new list of replicas
      */
-    record ReplicasChanged(ShardGroupId group, List<ReplicaImage> replicas) implements MetadataRecord {
+    record ReplicasChanged(ShardGroupId group, List<ReplicaImage> replicas)
+            implements MetadataRecord {
         public ReplicasChanged {
             replicas = List.copyOf(replicas);
         }
@@ -54,7 +63,12 @@ public sealed interface MetadataRecord {
      * @param others the other members with their new states, including the old primary
      * @param floor the group's new {@link ShardGroupImage#floor}
      */
-    record PrimaryPromoted(ShardGroupId group, MemberImage primary, Epoch epoch, List<ReplicaImage> others, Lsn floor)
+    record PrimaryPromoted(
+            ShardGroupId group,
+            MemberImage primary,
+            Epoch epoch,
+            List<ReplicaImage> others,
+            Lsn floor)
             implements MetadataRecord {
         public PrimaryPromoted {
             others = List.copyOf(others);
@@ -62,11 +76,13 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * A replica's state was set. This increments the group's version even if the state is unchanged.
+     * A replica's state was set. This increments the group's version even if the state is
+     * unchanged.
      *
      * @param floor the group's new {@link ShardGroupImage#floor}
      */
-    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state, Lsn floor) implements MetadataRecord {}
+    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state, Lsn floor)
+            implements MetadataRecord {}
 
     record LeaseChanged(LeaseImage lease) implements MetadataRecord {}
 
@@ -74,12 +90,28 @@ public sealed interface MetadataRecord {
 
     record CoordinatorRetired(LeaseImage.Holder process) implements MetadataRecord {}
 
-    /** Returns whether this record increments the meta epoch. Lease and coordinator records do not: they arrive every second and affect only leadership. */
+    /**
+     * Returns whether this record increments the meta epoch. Lease and coordinator records do not:
+     * they arrive every second and affect only leadership.
+     */
     default boolean raisesMetaEpoch() {
         return switch (this) {
             case LeaseChanged _, CoordinatorAnnounced _, CoordinatorRetired _ -> false;
-            case DatabaseCreated _, DatabaseDropped _, CollectionDeclared _, CollectionDropped _, DimensionFixed _, IndexSet _, DescriptionUpdated _,
-                    IdsAllocated _, GroupAdded _, ReplicasChanged _, MinActiveMembersSet _, NodeBound _, PrimaryPromoted _, ReplicaMarked _ -> true;
+            case DatabaseCreated _,
+                    DatabaseDropped _,
+                    CollectionDeclared _,
+                    CollectionDropped _,
+                    DimensionFixed _,
+                    IndexSet _,
+                    DescriptionUpdated _,
+                    IdsAllocated _,
+                    GroupAdded _,
+                    ReplicasChanged _,
+                    MinActiveMembersSet _,
+                    NodeBound _,
+                    PrimaryPromoted _,
+                    ReplicaMarked _ ->
+                    true;
         };
     }
 }

@@ -2,7 +2,11 @@ package io.lynse.metadata;
 
 import io.lynse.error.LynseError;
 
-/** Validates a change of {@code min_active_members} in a running cluster. Lowering it is always allowed, because that restores writes after replicas are lost. Raising it is rejected if any group would stop accepting writes. */
+/**
+ * Validates a change of {@code min_active_members} in a running cluster. Lowering it is always
+ * allowed, because that restores writes after replicas are lost. Raising it is rejected if any
+ * group would stop accepting writes.
+ */
 final class MinActiveMembersRules {
 
     private static final String FIELD = "min_active_members";
@@ -13,20 +17,46 @@ final class MinActiveMembersRules {
         Durability current = image.durability();
         if (minimum < 1) return invalid(FIELD + " must be at least 1: " + minimum);
         if (minimum == current.minActiveMembers()) return Decision.noChange();
-        if (minimum < current.minActiveMembers()) return Decision.accepted(new MetadataRecord.MinActiveMembersSet(minimum));
-        if (!current.synchronous()) return invalid(FIELD + " is " + minimum + ", but with write_mirror_replicas false no replica is ever active");
+        if (minimum < current.minActiveMembers()) {
+            return Decision.accepted(new MetadataRecord.MinActiveMembersSet(minimum));
+        }
+        if (!current.synchronous()) {
+            return invalid(
+                    FIELD
+                            + " is "
+                            + minimum
+                            + ", but with write_mirror_replicas false no replica is ever active");
+        }
         for (ShardGroupImage group : image.groups().values()) {
             int members = group.members().size();
             if (members < minimum) {
-                return invalid(FIELD + " is " + minimum + ", but shard group " + group.id() + " has " + members + (members == 1 ? " member" : " members")
-                        + ": it could never accept a write");
+                return invalid(
+                        FIELD
+                                + " is "
+                                + minimum
+                                + ", but shard group "
+                                + group.id()
+                                + " has "
+                                + members
+                                + (members == 1 ? " member" : " members")
+                                + ": it could never accept a write");
             }
         }
         for (ShardGroupImage group : image.groups().values()) {
             int active = group.activeMembers().size();
             if (active < minimum) {
-                return Decision.rejected(new LynseError.Conflict("shard group " + group.id() + " has " + active + " active members, so with " + FIELD + " " + minimum
-                        + " it would accept no writes: wait until its replicas are active"));
+                return Decision.rejected(
+                        new LynseError.Conflict(
+                                "shard group "
+                                        + group.id()
+                                        + " has "
+                                        + active
+                                        + " active members, so with "
+                                        + FIELD
+                                        + " "
+                                        + minimum
+                                        + " it would accept no writes: wait until its replicas are"
+                                        + " active"));
             }
         }
         return Decision.accepted(new MetadataRecord.MinActiveMembersSet(minimum));

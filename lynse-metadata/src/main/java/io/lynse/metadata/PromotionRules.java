@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,9 +14,14 @@ final class PromotionRules {
     enum Kind {
         /** The old primary has failed. It becomes stale, so that new writes do not wait for it. */
         FAILOVER,
-        /** The old primary has handed over and has every acknowledged write, so it stays in sync. */
+        /**
+         * The old primary has handed over and has every acknowledged write, so it stays in sync.
+         */
         PLANNED,
-        /** Forced by an operator. The new primary may lack acknowledged writes, so all other members become stale. */
+        /**
+         * Forced by an operator. The new primary may lack acknowledged writes, so all other members
+         * become stale.
+         */
         FORCED
     }
 
@@ -29,19 +35,39 @@ final class PromotionRules {
      * @param committed an LSN known to be committed
      */
     static Decision decide(
-            ClusterImage image, ShardGroupId id, MemberImage candidate, Epoch expected, Epoch seen, Lsn committed, Kind kind) {
+            ClusterImage image,
+            ShardGroupId id,
+            MemberImage candidate,
+            Epoch expected,
+            Epoch seen,
+            Lsn committed,
+            Kind kind) {
         ShardGroupImage group = image.groups().get(id);
-        if (group == null) return Decision.rejected(new LynseError.NotFound("shard group", id.value()));
-        if (!group.epoch().equals(expected)) return Decision.rejected(new LynseError.StaleEpoch(expected, group.epoch()));
+        if (group == null) {
+            return Decision.rejected(new LynseError.NotFound("shard group", id.value()));
+        }
+        if (!group.epoch().equals(expected)) {
+            return Decision.rejected(new LynseError.StaleEpoch(expected, group.epoch()));
+        }
         List<MemberImage> eligible = kind == Kind.FORCED ? group.members() : group.activeMembers();
         if (!candidate.bound() || !eligible.contains(candidate)) {
-            return Decision.rejected(new LynseError.Conflict(
-                    candidate + " is not " + (kind == Kind.FORCED ? "a " : "an active ") + "member of shard group " + id));
+            return Decision.rejected(
+                    new LynseError.Conflict(
+                            candidate
+                                    + " is not "
+                                    + (kind == Kind.FORCED ? "a " : "an active ")
+                                    + "member of shard group "
+                                    + id));
         }
         // A forced promotion may discard committed entries, so the old floor no longer holds.
         Lsn floor = kind == Kind.FORCED ? Lsn.NONE : group.floorAfter(committed);
         return Decision.accepted(
-                new MetadataRecord.PrimaryPromoted(id, candidate, nextEpoch(group, seen), others(group, candidate, kind), floor));
+                new MetadataRecord.PrimaryPromoted(
+                        id,
+                        candidate,
+                        nextEpoch(group, seen),
+                        others(group, candidate, kind),
+                        floor));
     }
 
     /**
@@ -53,14 +79,21 @@ final class PromotionRules {
         return (seen.compareTo(group.epoch()) > 0 ? seen : group.epoch()).next();
     }
 
-    private static List<ReplicaImage> others(ShardGroupImage group, MemberImage candidate, Kind kind) {
+    private static List<ReplicaImage> others(
+            ShardGroupImage group, MemberImage candidate, Kind kind) {
         var others = new ArrayList<ReplicaImage>();
         for (ReplicaImage replica : group.replicas()) {
             if (replica.member().equals(candidate)) continue;
-            others.add(kind == Kind.FORCED ? new ReplicaImage(replica.member(), ReplicaState.STALE) : replica);
+            others.add(
+                    kind == Kind.FORCED
+                            ? new ReplicaImage(replica.member(), ReplicaState.STALE)
+                            : replica);
         }
         if (!candidate.equals(group.primary())) {
-            others.add(new ReplicaImage(group.primary(), kind == Kind.PLANNED ? ReplicaState.ACTIVE : ReplicaState.STALE));
+            others.add(
+                    new ReplicaImage(
+                            group.primary(),
+                            kind == Kind.PLANNED ? ReplicaState.ACTIVE : ReplicaState.STALE));
         }
         return others;
     }

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Whether a replica is in sync. Only an active replica can be promoted automatically or serve reads. */
+/**
+ * Whether a replica is in sync. Only an active replica can be promoted automatically or serve
+ * reads.
+ */
 public enum ReplicaState {
     /** In sync: the replica has every acknowledged write. */
     ACTIVE,

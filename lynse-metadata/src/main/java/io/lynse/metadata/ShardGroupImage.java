@@ -4,6 +4,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,35 +12,57 @@ import java.util.stream.Stream;
  * A shard group: the nodes that store the same buckets.
  *
  * @param epoch the primary epoch, which every promotion increases
- * @param version incremented by every accepted change of the group, even one without effect. A primary resolves a proposal with an unknown outcome by reading a higher version.
- * @param floor an LSN that was committed at the last failover or when a replica was last marked stale. If an in-sync member's log ends before this LSN, the member was restored from an old disk. Only a forced promotion lowers the floor.
+ * @param version incremented by every accepted change of the group, even one without effect. A
+ *     primary resolves a proposal with an unknown outcome by reading a higher version.
+ * @param floor an LSN that was committed at the last failover or when a replica was last marked
+ *     stale. If an in-sync member's log ends before this LSN, the member was restored from an old
+ *     disk. Only a forced promotion lowers the floor.
  */
 public record ShardGroupImage(
-        ShardGroupId id, MemberImage primary, Epoch epoch, long version, List<ReplicaImage> replicas, Lsn floor) {
+        ShardGroupId id,
+        MemberImage primary,
+        Epoch epoch,
+        long version,
+        List<ReplicaImage> replicas,
+        Lsn floor) {
 
     public ShardGroupImage {
         replicas = List.copyOf(replicas);
     }
 
     /** Creates a group without a floor. */
-    public ShardGroupImage(ShardGroupId id, MemberImage primary, Epoch epoch, long version, List<ReplicaImage> replicas) {
+    public ShardGroupImage(
+            ShardGroupId id,
+            MemberImage primary,
+            Epoch epoch,
+            long version,
+            List<ReplicaImage> replicas) {
         this(id, primary, epoch, version, replicas, Lsn.NONE);
     }
 
     /** Returns all members, starting with the primary. */
     public List<MemberImage> members() {
-        return Stream.concat(Stream.of(primary), replicas.stream().map(ReplicaImage::member)).toList();
-    }
-
-    /** Returns the in-sync set: the primary and the active replicas. Each of them has every acknowledged write. */
-    public List<MemberImage> activeMembers() {
-        return Stream.concat(
-                        Stream.of(primary),
-                        replicas.stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).map(ReplicaImage::member))
+        return Stream.concat(Stream.of(primary), replicas.stream().map(ReplicaImage::member))
                 .toList();
     }
 
-    /** Returns whether writes can continue without the member, because it is not in sync or enough other members are. */
+    /**
+     * Returns the in-sync set: the primary and the active replicas. Each of them has every
+     * acknowledged write.
+     */
+    public List<MemberImage> activeMembers() {
+        return Stream.concat(
+                        Stream.of(primary),
+                        replicas.stream()
+                                .filter(replica -> replica.state() == ReplicaState.ACTIVE)
+                                .map(ReplicaImage::member))
+                .toList();
+    }
+
+    /**
+     * Returns whether writes can continue without the member, because it is not in sync or enough
+     * other members are.
+     */
     public boolean canSpare(MemberImage member, int minActiveMembers) {
         return !activeMembers().contains(member) || activeMembers().size() > minActiveMembers;
     }
@@ -50,7 +73,8 @@ public record ShardGroupImage(
     }
 
     /** Returns this group with a new primary. */
-    ShardGroupImage promoted(MemberImage next, Epoch nextEpoch, List<ReplicaImage> others, Lsn nextFloor) {
+    ShardGroupImage promoted(
+            MemberImage next, Epoch nextEpoch, List<ReplicaImage> others, Lsn nextFloor) {
         return new ShardGroupImage(id, next, nextEpoch, version + 1, others, nextFloor);
     }
 
@@ -62,12 +86,24 @@ public record ShardGroupImage(
     /** Returns this group with the member in the given state, if the member is a replica. */
     ShardGroupImage marked(MemberImage member, ReplicaState state, Lsn nextFloor) {
         return new ShardGroupImage(
-                id, primary, epoch, version + 1,
-                replicas.stream().map(replica -> replica.member().equals(member) ? new ReplicaImage(member, state) : replica).toList(),
+                id,
+                primary,
+                epoch,
+                version + 1,
+                replicas.stream()
+                        .map(
+                                replica ->
+                                        replica.member().equals(member)
+                                                ? new ReplicaImage(member, state)
+                                                : replica)
+                        .toList(),
                 nextFloor);
     }
 
-    /** Returns this group with the address bound to the node. A replica becomes stale if another node was bound to its address. */
+    /**
+     * Returns this group with the address bound to the node. A replica becomes stale if another
+     * node was bound to its address.
+     */
     ShardGroupImage bound(String uri, NodeId node) {
         var observed = new MemberImage(uri, node);
         return new ShardGroupImage(
@@ -75,7 +111,13 @@ public record ShardGroupImage(
                 primary.uri().equals(uri) ? observed : primary,
                 epoch,
                 version + 1,
-                replicas.stream().map(replica -> replica.member().uri().equals(uri) ? replica.boundTo(observed) : replica).toList(),
+                replicas.stream()
+                        .map(
+                                replica ->
+                                        replica.member().uri().equals(uri)
+                                                ? replica.boundTo(observed)
+                                                : replica)
+                        .toList(),
                 floor);
     }
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import java.util.List;
-import java.util.stream.IntStream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** Checks the bucket hash against the test vectors of the API contract. */
 class BucketHashTest {
@@ -49,7 +51,8 @@ class BucketHashTest {
 
     @Test
     void numbersAboveTheSignedRangeAreUnsigned() {
-        // a6b0259a983a0342 is negative as a long. Unsigned, it is 12011141552106242882, which is 2 modulo 10.
+        // a6b0259a983a0342 is negative as a long. Unsigned, it is 12011141552106242882, which is 2
+        // modulo 10.
         assertThat(new BucketHash(NAME, 10).bucketOf(42)).isEqualTo(2);
     }
 
@@ -58,9 +61,17 @@ class BucketHashTest {
         var hash = new BucketHash(NAME, 4096);
         int[] expected = IntStream.range(0, 50).map(hash::bucketOf).toArray();
         assertThat(hash.bucketsOf(Ids.range(0, 50))).isEqualTo(expected);
-        assertThat(hash.bucketsOf(Ids.of(IntStream.range(0, 50).asLongStream().toArray()))).isEqualTo(expected);
-        assertThat(hash.bucketsOf(Ids.of(List.of(RowId.of("x"), RowId.of(7), RowId.of(Long.MAX_VALUE)))))
-                .containsExactly(hash.bucketOf(RowId.of("x")), expected[7], hash.bucketOf(Long.MAX_VALUE));
+        assertThat(hash.bucketsOf(Ids.of(IntStream.range(0, 50).asLongStream().toArray())))
+                .isEqualTo(expected);
+        assertThat(
+                        hash.bucketsOf(
+                                Ids.of(
+                                        List.of(
+                                                RowId.of("x"),
+                                                RowId.of(7),
+                                                RowId.of(Long.MAX_VALUE)))))
+                .containsExactly(
+                        hash.bucketOf(RowId.of("x")), expected[7], hash.bucketOf(Long.MAX_VALUE));
     }
 
     @Test

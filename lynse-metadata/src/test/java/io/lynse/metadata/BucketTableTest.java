@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.List;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class BucketTableTest {
 
@@ -15,7 +17,8 @@ class BucketTableTest {
 
     @Test
     void assignsBucketsRoundRobin() {
-        assertThat(BucketTable.striped(List.of(A, B, C), 7).names()).containsExactly("a", "b", "c", "a", "b", "c", "a");
+        assertThat(BucketTable.striped(List.of(A, B, C), 7).names())
+                .containsExactly("a", "b", "c", "a", "b", "c", "a");
     }
 
     @Test
@@ -41,8 +44,11 @@ class BucketTableTest {
 
     @Test
     void rejectsTableWithoutBucketsOrGroups() {
-        assertThatThrownBy(() -> BucketTable.striped(List.of(A), 0)).hasMessage("bucket_count must be at least 1: 0");
-        assertThatThrownBy(() -> BucketTable.striped(List.of(), 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> BucketTable.of(List.of())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> BucketTable.striped(List.of(A), 0))
+                .hasMessage("bucket_count must be at least 1: 0");
+        assertThatThrownBy(() -> BucketTable.striped(List.of(), 1))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> BucketTable.of(List.of()))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -3,16 +3,26 @@ package io.lynse.error;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.List;
 
-/** Every error that a caller can receive. A new case is worth adding only if callers should then act differently. */
+/**
+ * Every error that a caller can receive. A new case is worth adding only if callers should then act
+ * differently.
+ */
 public sealed interface LynseError {
 
-    /** Returns what failed, on what, and what to do next. The text is shown to users, and clients match on it. */
+    /**
+     * Returns what failed, on what, and what to do next. The text is shown to users, and clients
+     * match on it.
+     */
     String message();
 
-    /** The request is invalid, and nothing was changed. The {@code reason} names the field or the value. */
+    /**
+     * The request is invalid, and nothing was changed. The {@code reason} names the field or the
+     * value.
+     */
     record InvalidArgument(String field, String reason) implements LynseError {
         @Override
         public String message() {
@@ -114,7 +124,8 @@ public sealed interface LynseError {
     record KeyReused() implements LynseError {
         @Override
         public String message() {
-            return "Idempotency-Key: the key was used for another request; a new request needs a new key";
+            return "Idempotency-Key: the key was used for another request; a new request needs a"
+                    + " new key";
         }
     }
 
@@ -133,8 +144,13 @@ public sealed interface LynseError {
         }
     }
 
-    /** A batch that spans several groups failed in some of them. Every id is in exactly one of the lists. */
-    record PartialWrite(String reason, List<RowId> written, List<RowId> refused, List<RowId> unknown) implements LynseError {
+    /**
+     * A batch that spans several groups failed in some of them. Every id is in exactly one of the
+     * lists.
+     */
+    record PartialWrite(
+            String reason, List<RowId> written, List<RowId> refused, List<RowId> unknown)
+            implements LynseError {
         public PartialWrite {
             written = List.copyOf(written);
             refused = List.copyOf(refused);

@@ -2,7 +2,10 @@ package io.lynse.error;
 
 import org.jspecify.annotations.Nullable;
 
-/** Carries a {@link LynseError} to the HTTP or gRPC layer. It is the only exception that crosses feature boundaries, and has no stack trace of its own. */
+/**
+ * Carries a {@link LynseError} to the HTTP or gRPC layer. It is the only exception that crosses
+ * feature boundaries, and has no stack trace of its own.
+ */
 public final class LynseException extends RuntimeException {
 
     private final LynseError error;
@@ -21,15 +24,22 @@ public final class LynseException extends RuntimeException {
     }
 
     /**
-     * Adapts this failure for a request whose earlier step has already taken effect. An error that implies that nothing was changed becomes OutcomeUnknown.
+     * Adapts this failure for a request whose earlier step has already taken effect. An error that
+     * implies that nothing was changed becomes OutcomeUnknown.
      *
      * @param completedStep a description of the completed step, as a sentence without a full stop
      */
     public LynseException afterCompletedStep(String completedStep) {
         return switch (error) {
-            case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.DeadlineExceeded _,
+            case LynseError.Unavailable _,
+                    LynseError.Overloaded _,
+                    LynseError.NotPrimary _,
+                    LynseError.StaleEpoch _,
+                    LynseError.DeadlineExceeded _,
                     LynseError.OutcomeUnknown _ ->
-                new LynseException(new LynseError.OutcomeUnknown(completedStep + ": " + error.message()), this);
+                    new LynseException(
+                            new LynseError.OutcomeUnknown(completedStep + ": " + error.message()),
+                            this);
             default -> this;
         };
     }

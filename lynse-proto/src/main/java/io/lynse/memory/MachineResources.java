@@ -1,6 +1,7 @@
 package io.lynse.memory;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import java.lang.management.ManagementFactory;
 
 /** The resources of the machine on which this process runs. */
@@ -10,6 +11,7 @@ public final class MachineResources {
 
     /** Returns the machine's physical memory, or the container's memory limit. */
     public static long memoryBytes() {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalMemorySize();
     }
 }

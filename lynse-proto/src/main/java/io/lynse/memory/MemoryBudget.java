@@ -2,11 +2,15 @@ package io.lynse.memory;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the bytes of one kind of memory that all requests together may hold. If the budget is exhausted, a request is rejected and can be retried. It does not wait, because waiting requests would hold even more memory.
+ * Limits the bytes of one kind of memory that all requests together may hold. If the budget is
+ * exhausted, a request is rejected and can be retried. It does not wait, because waiting requests
+ * would hold even more memory.
+ *
  * <p>This class is thread-safe.
  */
 public final class MemoryBudget {
@@ -24,7 +28,9 @@ public final class MemoryBudget {
      * @param kind the kind of memory for error messages, such as "outside the heap"
      */
     public MemoryBudget(String kind, long bytesMax) {
-        if (bytesMax < 1) throw new IllegalArgumentException("a budget must be at least 1 byte: " + bytesMax);
+        if (bytesMax < 1) {
+            throw new IllegalArgumentException("a budget must be at least 1 byte: " + bytesMax);
+        }
         this.kind = kind;
         this.bytesMax = bytesMax;
     }
@@ -48,7 +54,10 @@ public final class MemoryBudget {
         return usedBytes.get();
     }
 
-    /** Returns the number of requests that were rejected because this budget was exhausted or too small. */
+    /**
+     * Returns the number of requests that were rejected because this budget was exhausted or too
+     * small.
+     */
     public long rejections() {
         return rejections.get();
     }
@@ -71,25 +80,36 @@ public final class MemoryBudget {
         /**
          * Reserves more bytes. If this fails, the share is unchanged.
          *
-         * @throws LynseException PayloadTooLarge if the share would exceed the whole budget; Overloaded if the bytes are not available now
+         * @throws LynseException PayloadTooLarge if the share would exceed the whole budget;
+         *     Overloaded if the bytes are not available now
          */
         public void grow(long more) {
             long total = held.get() + more;
             if (total < 0 || total > bytesMax) {
                 rejections.incrementAndGet();
-                throw new LynseException(new LynseError.PayloadTooLarge(total < 0 ? Long.MAX_VALUE : total, bytesMax));
+                throw new LynseException(
+                        new LynseError.PayloadTooLarge(
+                                total < 0 ? Long.MAX_VALUE : total, bytesMax));
             }
             if (!tryReserve(more)) {
                 rejections.incrementAndGet();
-                throw new LynseException(new LynseError.Overloaded(
-                        "the memory budget for requests " + kind + " is exhausted (" + bytesMax + " bytes); retry later", RETRY_AFTER));
+                throw new LynseException(
+                        new LynseError.Overloaded(
+                                "the memory budget for requests "
+                                        + kind
+                                        + " is exhausted ("
+                                        + bytesMax
+                                        + " bytes); retry later",
+                                RETRY_AFTER));
             }
             held.addAndGet(more);
         }
 
         /** Releases some of the reserved bytes. */
         public void shrink(long less) {
-            if (less > held.get()) throw new IllegalStateException("Cannot release more bytes than were reserved");
+            if (less > held.get()) {
+                throw new IllegalStateException("Cannot release more bytes than were reserved");
+            }
             held.addAndGet(-less);
             usedBytes.addAndGet(-less);
         }

@@ -2,6 +2,9 @@ package io.lynse.memory;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -9,16 +12,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that one request holds within the node's budgets: its body, the decoded data, and its response. Small blocks are on the heap. Large blocks are off-heap, where they neither count against the JVM's direct memory limit nor depend on garbage collection.
- * <p>The memory is reference counted. It is freed once its creator has called {@link #close} and everything that {@linkplain #retain retained} it has released it. For example, an entry may still wait to be applied after its request has timed out. Freed blocks must not be accessed.
+ * The memory that one request holds within the node's budgets: its body, the decoded data, and its
+ * response. Small blocks are on the heap. Large blocks are off-heap, where they neither count
+ * against the JVM's direct memory limit nor depend on garbage collection.
+ *
+ * <p>The memory is reference counted. It is freed once its creator has called {@link #close} and
+ * everything that {@linkplain #retain retained} it has released it. For example, an entry may still
+ * wait to be applied after its request has timed out. Freed blocks must not be accessed.
+ *
  * <p>This class is thread-safe, but a growing block must be used by only one thread.
  */
 public final class RequestMemory implements AutoCloseable {
 
-    /** Larger blocks are off-heap. Above this size, copying costs more than allocating and freeing an off-heap block. */
+    /**
+     * Larger blocks are off-heap. Above this size, copying costs more than allocating and freeing
+     * an off-heap block.
+     */
     public static final int HEAP_BLOCK_BYTES_MAX = 1 << 20;
 
     /** A block must fit into one buffer. */
@@ -41,7 +52,10 @@ public final class RequestMemory implements AutoCloseable {
         offHeap = null;
     }
 
-    /** Returns memory without a budget, for small responses, tests and tools. It is entirely on the heap and need not be freed. */
+    /**
+     * Returns memory without a budget, for small responses, tests and tools. It is entirely on the
+     * heap and need not be freed.
+     */
     public static RequestMemory unbounded() {
         return new RequestMemory();
     }
@@ -49,11 +63,14 @@ public final class RequestMemory implements AutoCloseable {
     /**
      * Allocates a zeroed, little-endian block with position 0.
      *
-     * @throws LynseException PayloadTooLarge if the block can never fit the budget; Overloaded if it does not fit now
+     * @throws LynseException PayloadTooLarge if the block can never fit the budget; Overloaded if
+     *     it does not fit now
      * @throws IllegalStateException if this memory is already freed, because the block would leak
      */
     public ByteBuffer allocate(long bytes) {
-        if (bytes > BLOCK_BYTES_MAX) throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
+        if (bytes > BLOCK_BYTES_MAX) {
+            throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
+        }
         MemoryBudget.Share share = offHeap;
         if (bytes <= HEAP_BLOCK_BYTES_MAX || share == null) {
             countHeap(bytes);
@@ -64,22 +81,32 @@ public final class RequestMemory implements AutoCloseable {
 
     private ByteBuffer allocateOffHeap(long bytes, MemoryBudget.Share share) {
         share.grow(bytes);
-        // The arena is shared because log and engine threads read the block. It is closed explicitly, because off-heap memory does not trigger garbage collection.
+        // The arena is shared because log and engine threads read the block. It is closed
+        // explicitly, because off-heap memory does not trigger garbage collection.
         Arena arena = Arena.ofShared();
         try {
-            ByteBuffer block = arena.allocate(bytes, Long.BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer block =
+                    arena.allocate(bytes, Long.BYTES).asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
             synchronized (this) {
                 blocks.add(new Block(block, arena));
             }
             return block;
-        } catch (OutOfMemoryError outOfMemory) { // the system has less memory than the budget allows
+        } catch (
+                OutOfMemoryError outOfMemory) { // the system has less memory than the budget allows
             arena.close();
             share.shrink(bytes);
-            throw new LynseException(new LynseError.Overloaded("cannot allocate " + bytes + " bytes: the system is out of memory", Duration.ofSeconds(1)), outOfMemory);
+            throw new LynseException(
+                    new LynseError.Overloaded(
+                            "cannot allocate " + bytes + " bytes: the system is out of memory",
+                            Duration.ofSeconds(1)),
+                    outOfMemory);
         }
     }
 
-    /** Allocates a larger block, copies the bytes before the old block's position, and frees the old block. The new block's position is after the copied bytes. */
+    /**
+     * Allocates a larger block, copies the bytes before the old block's position, and frees the old
+     * block. The new block's position is after the copied bytes.
+     */
     public ByteBuffer grow(ByteBuffer old, long bytes) {
         ByteBuffer larger = allocate(bytes).put(old.flip());
         free(old);
@@ -112,10 +139,15 @@ public final class RequestMemory implements AutoCloseable {
     }
 
     private void requireNotFreed() {
-        if (references == 0) throw new IllegalStateException("The request's memory has already been freed");
+        if (references == 0) {
+            throw new IllegalStateException("The request's memory has already been freed");
+        }
     }
 
-    /** Runs a task and keeps the blocks alive until it returns, even if the request ends in the meantime. */
+    /**
+     * Runs a task and keeps the blocks alive until it returns, even if the request ends in the
+     * meantime.
+     */
     public <T> T whileRetained(Supplier<T> work) {
         retain();
         try {
@@ -128,7 +160,10 @@ public final class RequestMemory implements AutoCloseable {
     public void release() {
         List<Block> free;
         synchronized (this) {
-            if (references == 0) throw new IllegalStateException("The request's memory was released more often than it was retained");
+            if (references == 0) {
+                throw new IllegalStateException(
+                        "The request's memory was released more often than it was retained");
+            }
             if (--references > 0) return;
             free = List.copyOf(blocks);
             blocks.clear();
@@ -156,7 +191,14 @@ public final class RequestMemory implements AutoCloseable {
         }
         Block block;
         synchronized (this) {
-            block = blocks.stream().filter(known -> known.bytes == old).findFirst().orElseThrow(() -> new IllegalArgumentException("The block does not belong to this request"));
+            block =
+                    blocks.stream()
+                            .filter(known -> known.bytes == old)
+                            .findFirst()
+                            .orElseThrow(
+                                    () ->
+                                            new IllegalArgumentException(
+                                                    "The block does not belong to this request"));
             blocks.remove(block);
         }
         block.arena.close();

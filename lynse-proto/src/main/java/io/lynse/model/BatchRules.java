@@ -2,10 +2,15 @@ package io.lynse.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.util.Arrays;
 import java.util.HashSet;
 
-/** Validates a batch on its own, before it is checked against the stored rows. The checks are pure, so every member gets the same result. A caller that splits a batch must validate it first. Otherwise one group could reject its part while the others write theirs. */
+/**
+ * Validates a batch on its own, before it is checked against the stored rows. The checks are pure,
+ * so every member gets the same result. A caller that splits a batch must validate it first.
+ * Otherwise one group could reject its part while the others write theirs.
+ */
 public final class BatchRules {
 
     /** Values of this magnitude or more round to infinity in float16. */
@@ -22,20 +27,29 @@ public final class BatchRules {
     public static void check(RowBatch batch, ElementType stored) {
         int dimension = batch.vectors().dimension();
         if (dimension < 1 || dimension > CollectionSpec.DIMENSION_MAX) {
-            throw invalid("vectors", "vector dimension must be between 1 and " + CollectionSpec.DIMENSION_MAX + ", got " + dimension);
+            throw invalid(
+                    "vectors",
+                    "vector dimension must be between 1 and "
+                            + CollectionSpec.DIMENSION_MAX
+                            + ", got "
+                            + dimension);
         }
         Ids ids = batch.ids();
         if (ids != null) {
             checkLength(ids);
             checkDistinct(ids);
         }
-        if (stored == ElementType.FLOAT16 && batch.vectors().encoding() == ElementType.FLOAT32) checkFloat16Range(batch.vectors());
+        if (stored == ElementType.FLOAT16 && batch.vectors().encoding() == ElementType.FLOAT32) {
+            checkFloat16Range(batch.vectors());
+        }
     }
 
     private static void checkLength(Ids ids) {
         if (!(ids instanceof Ids.Mixed)) return;
         for (int row = 0; row < ids.size(); row++) {
-            if (!ids.get(row).isStorable()) throw invalid("ids", "string IDs cannot exceed " + RowId.TEXT_BYTES_MAX + " bytes");
+            if (!ids.get(row).isStorable()) {
+                throw invalid("ids", "string IDs cannot exceed " + RowId.TEXT_BYTES_MAX + " bytes");
+            }
         }
     }
 
@@ -45,7 +59,9 @@ public final class BatchRules {
         var seen = new HashSet<RowId>(2 * ids.size());
         for (int row = 0; row < ids.size(); row++) {
             if (!seen.add(ids.get(row))) {
-                throw invalid("ids", "duplicate external id " + ids.get(row) + " within the same insert batch");
+                throw invalid(
+                        "ids",
+                        "duplicate external id " + ids.get(row) + " within the same insert batch");
             }
         }
     }
@@ -67,7 +83,13 @@ public final class BatchRules {
         for (int i = 0; i < elements; i++) {
             float value = vectors.data().getFloat(i * Float.BYTES);
             if (Math.abs(value) >= FLOAT16_OVERFLOW) {
-                throw invalid("vectors", "the value " + value + " of row " + i / vectors.dimension() + " is out of range for float16");
+                throw invalid(
+                        "vectors",
+                        "the value "
+                                + value
+                                + " of row "
+                                + i / vectors.dimension()
+                                + " is out of range for float16");
             }
         }
     }

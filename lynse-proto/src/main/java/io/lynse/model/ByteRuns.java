@@ -5,7 +5,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A sequence of byte ranges (runs) of one buffer. It represents the rows of a batch that go to one shard group, without copying them. The buffer may be off-heap and must not be modified. */
+/**
+ * A sequence of byte ranges (runs) of one buffer. It represents the rows of a batch that go to one
+ * shard group, without copying them. The buffer may be off-heap and must not be modified.
+ */
 public final class ByteRuns {
 
     private static final int COPY_BYTES = 64 * 1024;
@@ -22,7 +25,8 @@ public final class ByteRuns {
 
     /** Returns a single run from the buffer's position to its limit. */
     public static ByteRuns of(ByteBuffer buffer) {
-        return new ByteRuns(buffer, new int[] {buffer.position(), buffer.limit()}, buffer.remaining());
+        return new ByteRuns(
+                buffer, new int[] {buffer.position(), buffer.limit()}, buffer.remaining());
     }
 
     /** Collects runs and merges adjacent ones. */
@@ -59,7 +63,8 @@ public final class ByteRuns {
         }
 
         public ByteRuns build() {
-            return new ByteRuns(source, filled == bounds.length ? bounds : Arrays.copyOf(bounds, filled), size);
+            return new ByteRuns(
+                    source, filled == bounds.length ? bounds : Arrays.copyOf(bounds, filled), size);
         }
     }
 
@@ -80,7 +85,8 @@ public final class ByteRuns {
         byte[] copied = new byte[Math.min(COPY_BYTES, size)];
         for (int i = 0; i < bounds.length; i += 2) {
             int count;
-            for (int at = bounds[i]; at < bounds[i + 1]; at += count) { // never step past the end, which may be Integer.MAX_VALUE
+            // Never step past the end, which may be Integer.MAX_VALUE.
+            for (int at = bounds[i]; at < bounds[i + 1]; at += count) {
                 count = Math.min(copied.length, bounds[i + 1] - at);
                 source.get(at, copied, 0, count);
                 out.write(copied, 0, count);

@@ -2,6 +2,7 @@ package io.lynse.model;
 
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.Metric;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param indexMode the requested index, or null if there is none
  */
 public record CollectionInfo(
-        CollectionId id, CollectionName name, int dimension, ElementType elementType, @Nullable String description, @Nullable IndexMode indexMode) {
+        CollectionId id,
+        CollectionName name,
+        int dimension,
+        ElementType elementType,
+        @Nullable String description,
+        @Nullable IndexMode indexMode) {
 
     /** Returns the metric that orders the search results of this collection. */
     public Metric metric() {

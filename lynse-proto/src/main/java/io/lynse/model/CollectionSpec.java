@@ -2,8 +2,10 @@ package io.lynse.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
 
 /**
  * The requested definition of a new collection.
@@ -12,17 +14,24 @@ import org.jspecify.annotations.Nullable;
  */
 public record CollectionSpec(int dimension, ElementType elementType, @Nullable String description) {
 
-    /** The maximum vector dimension of a shard group. It is enforced when a collection is created, because no group could store longer vectors. */
+    /**
+     * The maximum vector dimension of a shard group. It is enforced when a collection is created,
+     * because no group could store longer vectors.
+     */
     public static final int DIMENSION_MAX = 16_384;
 
     public CollectionSpec {
-        if (dimension < 0) throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
+        if (dimension < 0) {
+            throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
+        }
     }
 
     /** Returns why this definition is invalid, or empty if it is valid. */
     public Optional<LynseError> validationError() {
         if (dimension <= DIMENSION_MAX) return Optional.empty();
-        return Optional.of(LynseError.invalid("dim", "dim must be at most " + DIMENSION_MAX + ", got " + dimension));
+        return Optional.of(
+                LynseError.invalid(
+                        "dim", "dim must be at most " + DIMENSION_MAX + ", got " + dimension));
     }
 
     /**
@@ -31,8 +40,10 @@ public record CollectionSpec(int dimension, ElementType elementType, @Nullable S
      * @throws LynseException InvalidArgument if it is invalid
      */
     public void requireValid() {
-        validationError().ifPresent(error -> {
-            throw new LynseException(error);
-        });
+        validationError()
+                .ifPresent(
+                        error -> {
+                            throw new LynseException(error);
+                        });
     }
 }

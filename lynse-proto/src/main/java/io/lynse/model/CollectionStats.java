@@ -26,7 +26,10 @@ public record CollectionStats(
         fieldNames = List.copyOf(fieldNames);
     }
 
-    /** Returns the highest integer id that is considered used, or -1 if there is none. Rows with string ids also use up a number. The next higher id is free. */
+    /**
+     * Returns the highest integer id that is considered used, or -1 if there is none. Rows with
+     * string ids also use up a number. The next higher id is free.
+     */
     public long maxId() {
         return Math.max(largestIntId, rowsEver - 1);
     }

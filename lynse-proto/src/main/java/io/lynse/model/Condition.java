@@ -3,7 +3,10 @@ package io.lynse.model;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
-/** A filter on the fields of a row, as the client sent it in {@code where}. The node that holds the rows parses it. */
+/**
+ * A filter on the fields of a row, as the client sent it in {@code where}. The node that holds the
+ * rows parses it.
+ */
 public record Condition(String text) {
 
     /** This limit ensures that a condition fits into any message along with the other content. */
@@ -15,7 +18,9 @@ public record Condition(String text) {
      * @throws LynseException InvalidArgument if it is too long or not valid Unicode
      */
     public Condition {
-        if (text.length() > CHARS_MAX) throw invalid("has " + text.length() + " characters, but the limit is " + CHARS_MAX);
+        if (text.length() > CHARS_MAX) {
+            throw invalid("has " + text.length() + " characters, but the limit is " + CHARS_MAX);
+        }
         if (!RowId.isUnicode(text)) throw invalid("must be valid Unicode");
     }
 

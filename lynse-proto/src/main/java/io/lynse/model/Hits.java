@@ -15,7 +15,9 @@ public record Hits(Ids ids, float[] scores, FieldBlock fields) {
     public static final Hits NONE = new Hits(Ids.NONE, new float[0], FieldBlock.NONE);
 
     public Hits {
-        if (ids.size() != scores.length) throw new IllegalArgumentException(ids.size() + " ids, " + scores.length + " scores");
+        if (ids.size() != scores.length) {
+            throw new IllegalArgumentException(ids.size() + " ids, " + scores.length + " scores");
+        }
     }
 
     public int size() {

@@ -4,7 +4,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * A hybrid logical clock, with wall-clock milliseconds in the upper 48 bits and a counter in the lower 16. Timestamps strictly increase, even if the wall clock goes back, and exceed every observed timestamp.
+ * A hybrid logical clock, with wall-clock milliseconds in the upper 48 bits and a counter in the
+ * lower 16. Timestamps strictly increase, even if the wall clock goes back, and exceed every
+ * observed timestamp.
+ *
  * <p>This class is thread-safe. See Kulkarni et al., "Logical Physical Clocks", 2014.
  */
 public final class HybridClock {

@@ -2,13 +2,16 @@ package io.lynse.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * The value of the {@code Idempotency-Key} header, which identifies one write across a client's retries. Keys are scoped to a collection id, so they are not shared with another collection or a re-created one.
+ * The value of the {@code Idempotency-Key} header, which identifies one write across a client's
+ * retries. Keys are scoped to a collection id, so they are not shared with another collection or a
+ * re-created one.
  *
  * @param text 1 to {@value #LENGTH_MAX} printable ASCII characters, used verbatim
  */
@@ -24,9 +27,12 @@ public record IdempotencyKey(String text) {
      */
     public IdempotencyKey {
         if (text.isEmpty() || text.length() > LENGTH_MAX) {
-            throw invalid("the key must have 1 to " + LENGTH_MAX + " characters, got " + text.length());
+            throw invalid(
+                    "the key must have 1 to " + LENGTH_MAX + " characters, got " + text.length());
         }
-        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) throw invalid("the key must contain only printable ASCII characters");
+        if (!text.chars().allMatch(c -> c >= ' ' && c <= '~')) {
+            throw invalid("the key must contain only printable ASCII characters");
+        }
     }
 
     /**

@@ -6,8 +6,11 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
- * The row ids of one batch, in row order and in the most compact form: a range, a packed array, or a list if any id is a string. The value owns its arrays, and callers must not modify them.
- * <p>This interface has no default methods. With one, two threads could deadlock while initializing {@link #NONE} and the implementing classes.
+ * The row ids of one batch, in row order and in the most compact form: a range, a packed array, or
+ * a list if any id is a string. The value owns its arrays, and callers must not modify them.
+ *
+ * <p>This interface has no default methods. With one, two threads could deadlock while initializing
+ * {@link #NONE} and the implementing classes.
  */
 public sealed interface Ids {
 
@@ -68,7 +71,10 @@ public sealed interface Ids {
     record Ints(long[] values) implements Ids {
         public Ints {
             for (long value : values) {
-                if (value < 0) throw new IllegalArgumentException("an integer id must not be negative: " + value);
+                if (value < 0) {
+                    throw new IllegalArgumentException(
+                            "an integer id must not be negative: " + value);
+                }
             }
         }
 

@@ -2,9 +2,13 @@ package io.lynse.model;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.util.regex.Pattern;
 
-/** Validates database and collection names. Names become directory names, so only safe characters are allowed. */
+/**
+ * Validates database and collection names. Names become directory names, so only safe characters
+ * are allowed.
+ */
 public final class Names {
 
     private static final int LENGTH_MAX = 128;
@@ -33,15 +37,21 @@ public final class Names {
     private static String checked(String field, String label, String name) {
         String trimmed = name.strip();
         if (trimmed.isEmpty()) throw invalid(field, label + " cannot be empty");
-        if (trimmed.length() > LENGTH_MAX) throw invalid(field, label + " cannot exceed 128 characters");
-        if (trimmed.contains("..") || trimmed.equals(".")) throw invalid(field, label + " cannot contain relative path components");
+        if (trimmed.length() > LENGTH_MAX) {
+            throw invalid(field, label + " cannot exceed 128 characters");
+        }
+        if (trimmed.contains("..") || trimmed.equals(".")) {
+            throw invalid(field, label + " cannot contain relative path components");
+        }
         if (!ALLOWED.matcher(trimmed).matches()) {
-            throw invalid(field, label + " may only contain ASCII letters, digits, '.', '_' and '-'");
+            throw invalid(
+                    field, label + " may only contain ASCII letters, digits, '.', '_' and '-'");
         }
         return trimmed;
     }
 
     private static LynseException invalid(String field, String reason) {
-        return new LynseException(new LynseError.InvalidArgument(field, "Invalid argument: " + reason));
+        return new LynseException(
+                new LynseError.InvalidArgument(field, "Invalid argument: " + reason));
     }
 }

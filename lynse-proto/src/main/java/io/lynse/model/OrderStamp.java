@@ -3,7 +3,8 @@ package io.lynse.model;
 import java.util.Comparator;
 
 /**
- * A row's position in insertion order. A row keeps its stamp across upserts. Head, tail, query and paging use this order, both on one node and across shard groups.
+ * A row's position in insertion order. A row keeps its stamp across upserts. Head, tail, query and
+ * paging use this order, both on one node and across shard groups.
  *
  * @param clock the {@link HybridClock} timestamp of the node that accepted the request
  * @param position the row's position in its request, from 0

@@ -1,8 +1,10 @@
 package io.lynse.model;
 
 import io.lynse.model.index.Metric;
-import java.util.OptionalDouble;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.OptionalDouble;
 
 /**
  * A nearest-neighbor query.
@@ -17,15 +19,24 @@ public record Query(float[] vector, Options options) {
      *
      * @param k the maximum number of hits, at least 0
      * @param withFields whether each hit includes its fields
-     * @param beam the number of candidates that an approximate index keeps, or 0 for the index's own setting
+     * @param beam the number of candidates that an approximate index keeps, or 0 for the index's
+     *     own setting
      * @param threshold if present, the worst score that a hit may have
      * @param metric the metric for scoring, or null for the collection's metric
      * @param where the filter on the fields of a hit, or null for no filter
      */
-    public record Options(int k, boolean withFields, int beam, OptionalDouble threshold, @Nullable Metric metric, @Nullable Condition where) {
+    public record Options(
+            int k,
+            boolean withFields,
+            int beam,
+            OptionalDouble threshold,
+            @Nullable Metric metric,
+            @Nullable Condition where) {
         public Options {
             if (k < 0) throw new IllegalArgumentException("k must not be negative: " + k);
-            if (beam < 0) throw new IllegalArgumentException("nprobe must not be negative: " + beam);
+            if (beam < 0) {
+                throw new IllegalArgumentException("nprobe must not be negative: " + beam);
+            }
         }
 
         public Options(int k, boolean withFields, int beam) {

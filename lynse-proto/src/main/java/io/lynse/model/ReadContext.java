@@ -1,17 +1,23 @@
 package io.lynse.model;
 
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
- * The read options of one request, and whether its response must be marked as unconfirmed. A standalone node can ignore them, because its reads need no confirmation.
+ * The read options of one request, and whether its response must be marked as unconfirmed. A
+ * standalone node can ignore them, because its reads need no confirmation.
+ *
  * <p>This class is thread-safe.
  */
 public final class ReadContext {
 
     public enum Consistency {
-        /** The read sees every acknowledged write, unless the primary was replaced without knowing it, or the response is marked as unconfirmed. */
+        /**
+         * The read sees every acknowledged write, unless the primary was replaced without knowing
+         * it, or the response is marked as unconfirmed.
+         */
         DEFAULT,
         /** The read sees every acknowledged write, or fails. */
         STRONG
@@ -21,7 +27,9 @@ public final class ReadContext {
     public enum From {
         /** The primary, or another in-sync member if the primary is unresponsive. */
         PRIMARY,
-        /** Any in-sync member, which spreads the load. A replica confirms the read with the primary. */
+        /**
+         * Any in-sync member, which spreads the load. A replica confirms the read with the primary.
+         */
         ANY
     }
 

@@ -1,12 +1,16 @@
 package io.lynse.model;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import org.jspecify.annotations.Nullable;
 
-/** Computes a digest of a write request's content: 64 bits of a SHA-256 hash, never 0. Two requests with the same idempotency key are considered identical if their digests are equal. */
+/**
+ * Computes a digest of a write request's content: 64 bits of a SHA-256 hash, never 0. Two requests
+ * with the same idempotency key are considered identical if their digests are equal.
+ */
 public final class RequestDigest {
 
     private final MessageDigest hash = sha256();
@@ -22,7 +26,9 @@ public final class RequestDigest {
     public static long of(RowBatch batch) {
         Vectors vectors = batch.vectors();
         var digest = new RequestDigest().text(batch.kind().name()).text(vectors.encoding().text());
-        digest.number(vectors.count()).number(vectors.dimension()).bytes(vectors.data().duplicate());
+        digest.number(vectors.count())
+                .number(vectors.dimension())
+                .bytes(vectors.data().duplicate());
         return digest.ids(batch.ids()).bytes(batch.fields().bytes()).result();
     }
 
@@ -50,7 +56,10 @@ public final class RequestDigest {
         }
     }
 
-    /** Hashes every id regardless of representation, so that a range and the equivalent list have the same digest. */
+    /**
+     * Hashes every id regardless of representation, so that a range and the equivalent list have
+     * the same digest.
+     */
     private RequestDigest ids(@Nullable Ids ids) {
         if (ids == null) return number(-1);
         number(ids.size());

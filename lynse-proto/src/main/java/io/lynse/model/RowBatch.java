@@ -1,6 +1,7 @@
 package io.lynse.model;
 
 import io.lynse.model.field.FieldBlock;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param ids one id per row, or null if the ids are generated
  * @param positions the position of each row in the client's request, or null for 0, 1, 2, ...
  */
-public record RowBatch(WriteKind kind, Vectors vectors, @Nullable Ids ids, FieldBlock fields, int @Nullable [] positions) {
+public record RowBatch(
+        WriteKind kind,
+        Vectors vectors,
+        @Nullable Ids ids,
+        FieldBlock fields,
+        int @Nullable [] positions) {
 
     public RowBatch {
-        if (ids != null && ids.size() != vectors.count()) throw new IllegalArgumentException("ids length must match vectors length");
-        if (positions != null && positions.length != vectors.count()) throw new IllegalArgumentException("positions length must match vectors length");
+        if (ids != null && ids.size() != vectors.count()) {
+            throw new IllegalArgumentException("ids length must match vectors length");
+        }
+        if (positions != null && positions.length != vectors.count()) {
+            throw new IllegalArgumentException("positions length must match vectors length");
+        }
     }
 
     /** Creates the batch of a complete request. */

@@ -15,6 +15,8 @@ public sealed interface RowSelection {
     /** All rows with a tombstone, in insertion order. */
     record Deleted() implements RowSelection {}
 
-    /** All rows whose fields match a condition, in insertion order, including rows with a tombstone. */
+    /**
+     * All rows whose fields match a condition, in insertion order, including rows with a tombstone.
+     */
     record Where(Condition condition) implements RowSelection {}
 }

@@ -7,7 +7,8 @@ import io.lynse.model.field.FieldBlock;
  *
  * @param ids one id per row
  * @param vectors one float32 vector per row; empty if vectors were not requested
- * @param fields one record per row; {@link FieldBlock#NONE} if fields were not requested or no row has any
+ * @param fields one record per row; {@link FieldBlock#NONE} if fields were not requested or no row
+ *     has any
  * @param stamps one order stamp per row
  */
 public record Rows(Ids ids, Vectors vectors, FieldBlock fields, OrderStamp[] stamps) {

@@ -4,6 +4,9 @@ package io.lynse.model;
 public enum WriteKind {
     /** Rejects the whole batch if any id exists, even with a tombstone. */
     ADD,
-    /** Replaces existing rows in place, appends new rows, and restores deleted rows. A row with absent fields keeps its stored fields. */
+    /**
+     * Replaces existing rows in place, appends new rows, and restores deleted rows. A row with
+     * absent fields keeps its stored fields.
+     */
     UPSERT
 }

@@ -1,4 +1,7 @@
-/** The small immutable values that both services share: ids, log positions, vectors, fields and search hits. */
+/**
+ * The small immutable values that both services share: ids, log positions, vectors, fields and
+ * search hits.
+ */
 @NullMarked
 package io.lynse.model;
 

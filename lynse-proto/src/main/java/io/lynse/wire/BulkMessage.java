@@ -4,7 +4,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
+
 import io.lynse.model.ByteRuns;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +15,11 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A protobuf message with large {@code bytes} fields, which this class reads and writes without protobuf. Protobuf would copy off-heap data to the heap, because its {@code ByteString} is backed by an array. The wire format is the same. */
+/**
+ * A protobuf message with large {@code bytes} fields, which this class reads and writes without
+ * protobuf. Protobuf would copy off-heap data to the heap, because its {@code ByteString} is backed
+ * by an array. The wire format is the same.
+ */
 public final class BulkMessage {
 
     /** A large field. As in proto3, an empty field is not written. */
@@ -23,7 +29,10 @@ public final class BulkMessage {
         }
     }
 
-    /** The result of {@link #split}: the message without its large fields, and a view of each large field. The view of a missing field is empty. */
+    /**
+     * The result of {@link #split}: the message without its large fields, and a view of each large
+     * field. The view of a missing field is empty.
+     */
     public record Split(byte[] head, List<ByteBuffer> parts) {}
 
     private static final int VARINT_BITS_MAX = 64;
@@ -54,7 +63,11 @@ public final class BulkMessage {
 
     private static long size(Part part) {
         int bytes = part.bytes.size();
-        return bytes == 0 ? 0 : CodedOutputStream.computeTagSize(part.number) + CodedOutputStream.computeUInt32SizeNoTag(bytes) + (long) bytes;
+        return bytes == 0
+                ? 0
+                : CodedOutputStream.computeTagSize(part.number)
+                        + CodedOutputStream.computeUInt32SizeNoTag(bytes)
+                        + (long) bytes;
     }
 
     /** Writes {@link #size} bytes at the buffer's position and advances it. */
@@ -104,10 +117,12 @@ public final class BulkMessage {
      * Splits a serialized message without copying its large fields.
      *
      * @param message the bytes from position to limit; the buffer's position is not changed
-     * @param numbers the numbers of the large fields; if one occurs twice, the last value wins, as in protobuf
+     * @param numbers the numbers of the large fields; if one occurs twice, the last value wins, as
+     *     in protobuf
      * @throws InvalidProtocolBufferException if the bytes are not a valid message
      */
-    public static Split split(ByteBuffer message, int... numbers) throws InvalidProtocolBufferException {
+    public static Split split(ByteBuffer message, int... numbers)
+            throws InvalidProtocolBufferException {
         ByteBuffer in = message.slice().order(ByteOrder.LITTLE_ENDIAN);
         var parts = new ArrayList<ByteBuffer>();
         for (int i = 0; i < numbers.length; i++) parts.add(ByteBuffer.allocate(0));
@@ -116,9 +131,12 @@ public final class BulkMessage {
         while (in.hasRemaining()) {
             int start = in.position();
             long tag = varint(in);
-            int part = tag >>> 32 == 0 && WireFormat.getTagWireType((int) tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                    ? indexOfField((int) tag, numbers)
-                    : -1;
+            int part =
+                    tag >>> 32 == 0
+                                    && WireFormat.getTagWireType((int) tag)
+                                            == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                            ? indexOfField((int) tag, numbers)
+                            : -1;
             int length = length(tag, in);
             if (part >= 0) {
                 parts.set(part, in.slice(in.position(), length));
@@ -145,27 +163,37 @@ public final class BulkMessage {
         return -1;
     }
 
-    /** Returns the length of the field's remaining content after its tag, and positions the input at that content. */
+    /**
+     * Returns the length of the field's remaining content after its tag, and positions the input at
+     * that content.
+     */
     private static int length(long tag, ByteBuffer in) throws InvalidProtocolBufferException {
-        if (tag >>> 32 != 0 || WireFormat.getTagFieldNumber((int) tag) == 0) throw new InvalidProtocolBufferException("invalid field tag");
-        long length = switch (WireFormat.getTagWireType((int) tag)) {
-            case WireFormat.WIRETYPE_VARINT -> {
-                varint(in);
-                yield 0;
-            }
-            case WireFormat.WIRETYPE_FIXED64 -> Long.BYTES;
-            case WireFormat.WIRETYPE_FIXED32 -> Integer.BYTES;
-            case WireFormat.WIRETYPE_LENGTH_DELIMITED -> varint(in);
-            default -> throw new InvalidProtocolBufferException("invalid wire type");
-        };
-        if (length < 0 || length > in.remaining()) throw new InvalidProtocolBufferException("the message is truncated");
+        if (tag >>> 32 != 0 || WireFormat.getTagFieldNumber((int) tag) == 0) {
+            throw new InvalidProtocolBufferException("invalid field tag");
+        }
+        long length =
+                switch (WireFormat.getTagWireType((int) tag)) {
+                    case WireFormat.WIRETYPE_VARINT -> {
+                        varint(in);
+                        yield 0;
+                    }
+                    case WireFormat.WIRETYPE_FIXED64 -> Long.BYTES;
+                    case WireFormat.WIRETYPE_FIXED32 -> Integer.BYTES;
+                    case WireFormat.WIRETYPE_LENGTH_DELIMITED -> varint(in);
+                    default -> throw new InvalidProtocolBufferException("invalid wire type");
+                };
+        if (length < 0 || length > in.remaining()) {
+            throw new InvalidProtocolBufferException("the message is truncated");
+        }
         return (int) length;
     }
 
     private static long varint(ByteBuffer in) throws InvalidProtocolBufferException {
         long value = 0;
         for (int shift = 0; shift < VARINT_BITS_MAX; shift += 7) {
-            if (!in.hasRemaining()) throw new InvalidProtocolBufferException("the message is truncated");
+            if (!in.hasRemaining()) {
+                throw new InvalidProtocolBufferException("the message is truncated");
+            }
             byte next = in.get();
             value |= (long) (next & 0x7F) << shift;
             if (next >= 0) return value;

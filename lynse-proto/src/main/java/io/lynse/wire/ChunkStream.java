@@ -2,16 +2,22 @@ package io.lynse.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+
 import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * An output stream that splits its bytes into chunks. Each chunk has its own array and is passed to a sink as soon as it is full.
+ * An output stream that splits its bytes into chunks. Each chunk has its own array and is passed to
+ * a sink as soon as it is full.
+ *
  * <p>This class is not thread-safe.
  */
 public final class ChunkStream extends OutputStream {
 
-    /** Receives the chunks. An exception from the sink propagates to the write that filled the chunk. */
+    /**
+     * Receives the chunks. An exception from the sink propagates to the write that filled the
+     * chunk.
+     */
     public interface Sink {
         void accept(ByteString chunk) throws IOException;
     }
@@ -25,7 +31,8 @@ public final class ChunkStream extends OutputStream {
     /**
      * Creates a stream.
      *
-     * @param bytes the total number of bytes that will be written, which determines the size of the last chunk
+     * @param bytes the total number of bytes that will be written, which determines the size of the
+     *     last chunk
      */
     public ChunkStream(long bytes, int chunkBytesMax, Sink sink) {
         this.unallocated = bytes;
@@ -52,7 +59,9 @@ public final class ChunkStream extends OutputStream {
     }
 
     private void startChunk() {
-        if (unallocated == 0) throw new IllegalStateException("More bytes were written than declared");
+        if (unallocated == 0) {
+            throw new IllegalStateException("More bytes were written than declared");
+        }
         chunk = new byte[(int) Math.min(unallocated, chunkBytesMax)];
         unallocated -= chunk.length;
         used = 0;

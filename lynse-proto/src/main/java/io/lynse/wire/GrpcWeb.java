@@ -3,6 +3,9 @@ package io.lynse.wire;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,10 +16,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Carries gRPC calls in HTTP/1.1 bodies, for networks in which the gRPC port is unreachable. It uses the framing and names of gRPC-Web (PROTOCOL-WEB.md in the gRPC repository). A request body contains the messages. A response body contains the messages, followed by trailers with the call's status.
+ * Carries gRPC calls in HTTP/1.1 bodies, for networks in which the gRPC port is unreachable. It
+ * uses the framing and names of gRPC-Web (PROTOCOL-WEB.md in the gRPC repository). A request body
+ * contains the messages. A response body contains the messages, followed by trailers with the
+ * call's status.
  *
  * <pre>{@code
  * frame := flags (1 byte: 0 for a message, 0x80 for trailers), length (4 bytes, big-endian), payload
@@ -52,14 +57,32 @@ public final class GrpcWeb {
             return new Frame(false, bytes);
         }
 
-        /** Returns the trailers frame for a call's status. Only binary trailers are included; the Lynse error is one of them. */
+        /**
+         * Returns the trailers frame for a call's status. Only binary trailers are included; the
+         * Lynse error is one of them.
+         */
         public static Frame end(Status status, @Nullable Metadata trailers) {
-            var text = new StringBuilder("grpc-status:").append(status.getCode().value()).append("\r\n");
-            if (status.getDescription() != null) text.append("grpc-message:").append(escaped(status.getDescription())).append("\r\n");
+            var text =
+                    new StringBuilder("grpc-status:")
+                            .append(status.getCode().value())
+                            .append("\r\n");
+            if (status.getDescription() != null) {
+                text.append("grpc-message:")
+                        .append(escaped(status.getDescription()))
+                        .append("\r\n");
+            }
             if (trailers != null) {
                 for (String name : trailers.keys()) {
-                    byte[] value = name.endsWith(Metadata.BINARY_HEADER_SUFFIX) ? trailers.get(binary(name)) : null;
-                    if (value != null) text.append(name).append(':').append(Base64.getEncoder().encodeToString(value)).append("\r\n");
+                    byte[] value =
+                            name.endsWith(Metadata.BINARY_HEADER_SUFFIX)
+                                    ? trailers.get(binary(name))
+                                    : null;
+                    if (value != null) {
+                        text.append(name)
+                                .append(':')
+                                .append(Base64.getEncoder().encodeToString(value))
+                                .append("\r\n");
+                    }
                 }
             }
             return new Frame(true, text.toString().getBytes(StandardCharsets.US_ASCII));
@@ -73,16 +96,25 @@ public final class GrpcWeb {
         public static @Nullable Frame read(InputStream body, int bytesMax) throws IOException {
             int flags = body.read();
             if (flags < 0) return null;
-            if (flags != 0 && flags != TRAILERS) throw new IOException("invalid gRPC-Web frame flags: " + flags);
+            if (flags != 0 && flags != TRAILERS) {
+                throw new IOException("invalid gRPC-Web frame flags: " + flags);
+            }
             int length = new DataInputStream(body).readInt();
-            if (length < 0 || length > bytesMax) throw new FrameTooLargeException(Integer.toUnsignedLong(length), bytesMax);
+            if (length < 0 || length > bytesMax) {
+                throw new FrameTooLargeException(Integer.toUnsignedLong(length), bytesMax);
+            }
             byte[] bytes = body.readNBytes(length);
-            if (bytes.length < length) throw new EOFException("the body ends " + (length - bytes.length) + " bytes early");
+            if (bytes.length < length) {
+                throw new EOFException("the body ends " + (length - bytes.length) + " bytes early");
+            }
             return new Frame(flags == TRAILERS, bytes);
         }
 
         public byte[] head() {
-            return ByteBuffer.allocate(HEAD_BYTES).put((byte) (trailers ? TRAILERS : 0)).putInt(bytes.length).array();
+            return ByteBuffer.allocate(HEAD_BYTES)
+                    .put((byte) (trailers ? TRAILERS : 0))
+                    .putInt(bytes.length)
+                    .array();
         }
 
         public void write(OutputStream body) throws IOException {
@@ -105,9 +137,15 @@ public final class GrpcWeb {
                     if (colon < 0) throw new IOException("malformed trailer line: " + line);
                     String name = line.substring(0, colon);
                     String value = line.substring(colon + 1).strip();
-                    if (name.equals("grpc-status")) status = Status.fromCodeValue(Integer.parseInt(value));
-                    else if (name.equals("grpc-message")) message = URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
-                    else if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) binaryTrailers.put(binary(name), Base64.getDecoder().decode(value));
+                    if (name.equals("grpc-status")) {
+                        status = Status.fromCodeValue(Integer.parseInt(value));
+                    } else if (name.equals("grpc-message")) {
+                        message =
+                                URLDecoder.decode(
+                                        value.replace("+", "%2B"), StandardCharsets.UTF_8);
+                    } else if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+                        binaryTrailers.put(binary(name), Base64.getDecoder().decode(value));
+                    }
                 }
             } catch (IllegalArgumentException malformed) {
                 throw new IOException("malformed gRPC-Web trailers", malformed);
@@ -117,7 +155,10 @@ public final class GrpcWeb {
         }
     }
 
-    /** Formats a {@link #TIMEOUT} value. It is rounded up, because a call with a zero timeout would be rejected immediately. */
+    /**
+     * Formats a {@link #TIMEOUT} value. It is rounded up, because a call with a zero timeout would
+     * be rejected immediately.
+     */
     public static String timeout(Duration remaining) {
         return Math.min(MILLIS_MAX, remaining.plusNanos(999_999).toMillis()) + "m";
     }
@@ -128,7 +169,11 @@ public final class GrpcWeb {
      * @throws IllegalArgumentException if the value is malformed
      */
     public static Duration timeout(String header) {
-        if (!header.matches("[0-9]{1,8}[HMSmun]")) throw new IllegalArgumentException("expected up to eight digits and a unit, such as 5000m for five seconds: " + header);
+        if (!header.matches("[0-9]{1,8}[HMSmun]")) {
+            throw new IllegalArgumentException(
+                    "expected up to eight digits and a unit, such as 5000m for five seconds: "
+                            + header);
+        }
         long count = Long.parseLong(header.substring(0, header.length() - 1));
         return switch (header.charAt(header.length() - 1)) {
             case 'H' -> Duration.ofHours(count);
@@ -144,12 +189,18 @@ public final class GrpcWeb {
         return Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER);
     }
 
-    /** Percent-encodes a status message. Printable ASCII is kept, so that the message stays readable. */
+    /**
+     * Percent-encodes a status message. Printable ASCII is kept, so that the message stays
+     * readable.
+     */
     private static String escaped(String text) {
         var out = new StringBuilder(text.length());
         for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
-            if (next >= ' ' && next <= '~' && next != '%') out.append((char) next);
-            else out.append(String.format("%%%02X", next));
+            if (next >= ' ' && next <= '~' && next != '%') {
+                out.append((char) next);
+            } else {
+                out.append(String.format("%%%02X", next));
+            }
         }
         return out.toString();
     }

@@ -3,6 +3,7 @@ package io.lynse.wire;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -32,13 +33,19 @@ import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.RowsReply;
 import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.WriteRows;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.OptionalDouble;
-import org.jspecify.annotations.Nullable;
 
-/** Converts between protobuf messages and model records. Large heap data, such as vectors and fields, is wrapped rather than copied, so a message and its record share their bytes. Data that may be off-heap is sent as a {@link BulkMessage}. */
+/**
+ * Converts between protobuf messages and model records. Large heap data, such as vectors and
+ * fields, is wrapped rather than copied, so a message and its record share their bytes. Data that
+ * may be off-heap is sent as a {@link BulkMessage}.
+ */
 public final class Wire {
 
     private Wire() {}
@@ -58,13 +65,19 @@ public final class Wire {
     /**
      * Decodes ids.
      *
-     * @throws IllegalArgumentException if an id is invalid, or if the message uses more than one representation
+     * @throws IllegalArgumentException if an id is invalid, or if the message uses more than one
+     *     representation
      */
     public static Ids ids(io.lynse.wire.v1.Ids ids) {
-        int forms = (ids.hasRange() ? 1 : 0) + (ids.getIntsCount() > 0 ? 1 : 0) + (ids.getMixedCount() > 0 ? 1 : 0);
+        int forms =
+                (ids.hasRange() ? 1 : 0)
+                        + (ids.getIntsCount() > 0 ? 1 : 0)
+                        + (ids.getMixedCount() > 0 ? 1 : 0);
         if (forms > 1) throw new IllegalArgumentException("ids must have exactly one form");
         if (ids.hasRange()) return Ids.range(ids.getRange().getStart(), ids.getRange().getCount());
-        if (ids.getMixedCount() > 0) return Ids.of(ids.getMixedList().stream().map(Wire::id).toList());
+        if (ids.getMixedCount() > 0) {
+            return Ids.of(ids.getMixedList().stream().map(Wire::id).toList());
+        }
         var values = new long[ids.getIntsCount()];
         for (int row = 0; row < values.length; row++) values[row] = ids.getInts(row);
         return Ids.of(values);
@@ -72,8 +85,10 @@ public final class Wire {
 
     public static io.lynse.wire.v1.RowId id(RowId id) {
         return switch (id) {
-            case RowId.IntId(long value) -> io.lynse.wire.v1.RowId.newBuilder().setInt(value).build();
-            case RowId.TextId(String value) -> io.lynse.wire.v1.RowId.newBuilder().setText(value).build();
+            case RowId.IntId(long value) ->
+                    io.lynse.wire.v1.RowId.newBuilder().setInt(value).build();
+            case RowId.TextId(String value) ->
+                    io.lynse.wire.v1.RowId.newBuilder().setText(value).build();
         };
     }
 
@@ -101,60 +116,92 @@ public final class Wire {
     }
 
     /** Returns the log entry for a batch without an idempotency key. */
-    public static WriteRows writeRows(CollectionId collection, RowBatch batch, long stampClock, byte[] writeId) {
+    public static WriteRows writeRows(
+            CollectionId collection, RowBatch batch, long stampClock, byte[] writeId) {
         return writeRows(collection, batch, stampClock, new RequestId(writeId, 0));
     }
 
     /** Returns the log entry for a batch, as one message on the heap. */
-    public static WriteRows writeRows(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
-        return rowsHead(collection, batch, stampClock, request).setVectors(bytes(batch.vectors().data())).setFields(bytes(batch.fields().bytes())).build();
+    public static WriteRows writeRows(
+            CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
+        return rowsHead(collection, batch, stampClock, request)
+                .setVectors(bytes(batch.vectors().data()))
+                .setFields(bytes(batch.fields().bytes()))
+                .build();
     }
 
     /** Returns the log entry for a batch, without copying its vectors and fields. */
-    public static BulkMessage rowsEntry(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
-        return new BulkMessage(rowsHead(collection, batch, stampClock, request).build(), List.of(
-                new BulkMessage.Part(WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().data()),
-                new BulkMessage.Part(WriteRows.FIELDS_FIELD_NUMBER, batch.fields().bytes())));
+    public static BulkMessage rowsEntry(
+            CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
+        return new BulkMessage(
+                rowsHead(collection, batch, stampClock, request).build(),
+                List.of(
+                        new BulkMessage.Part(
+                                WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().data()),
+                        new BulkMessage.Part(
+                                WriteRows.FIELDS_FIELD_NUMBER, batch.fields().bytes())));
     }
 
     /**
-     * Returns the log entry for some rows of a batch. The rows keep their positions in the client's request.
+     * Returns the log entry for some rows of a batch. The rows keep their positions in the client's
+     * request.
      *
      * @param rows the row indexes, in ascending order
      */
-    public static BulkMessage rowsEntry(CollectionId collection, RowBatch batch, int[] rows, long stampClock, RequestId request) {
+    public static BulkMessage rowsEntry(
+            CollectionId collection,
+            RowBatch batch,
+            int[] rows,
+            long stampClock,
+            RequestId request) {
         if (rows.length == batch.count()) return rowsEntry(collection, batch, stampClock, request);
         Ids ids = batch.ids();
         var stamps = OrderStamps.newBuilder().setClock(stampClock);
         for (int row : rows) stamps.addPlaces(batch.position(row));
-        var head = rowsHead(collection, batch, ids == null ? null : ids.pick(rows), request).setCount(rows.length).setStamps(stamps);
-        return new BulkMessage(head.build(), List.of(
-                new BulkMessage.Part(WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().bytes(rows)),
-                new BulkMessage.Part(WriteRows.FIELDS_FIELD_NUMBER, batch.fields().bytes(rows))));
+        var head =
+                rowsHead(collection, batch, ids == null ? null : ids.pick(rows), request)
+                        .setCount(rows.length)
+                        .setStamps(stamps);
+        return new BulkMessage(
+                head.build(),
+                List.of(
+                        new BulkMessage.Part(
+                                WriteRows.VECTORS_FIELD_NUMBER, batch.vectors().bytes(rows)),
+                        new BulkMessage.Part(
+                                WriteRows.FIELDS_FIELD_NUMBER, batch.fields().bytes(rows))));
     }
 
-    private static WriteRows.Builder rowsHead(CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
+    private static WriteRows.Builder rowsHead(
+            CollectionId collection, RowBatch batch, long stampClock, RequestId request) {
         var stamps = OrderStamps.newBuilder().setClock(stampClock);
         int[] positions = batch.positions();
         if (positions != null) {
             for (int position : positions) stamps.addPlaces(position);
         }
-        return rowsHead(collection, batch, batch.ids(), request).setCount(batch.count()).setStamps(stamps);
+        return rowsHead(collection, batch, batch.ids(), request)
+                .setCount(batch.count())
+                .setStamps(stamps);
     }
 
-    private static WriteRows.Builder rowsHead(CollectionId collection, RowBatch batch, @Nullable Ids ids, RequestId request) {
-        var out = WriteRows.newBuilder()
-                .setCollectionId(collection.value())
-                .setKind(batch.kind() == WriteKind.ADD ? io.lynse.wire.v1.WriteKind.ADD : io.lynse.wire.v1.WriteKind.UPSERT)
-                .setDimension(batch.vectors().dimension())
-                .setEncoding(elementType(batch.vectors().encoding()))
-                .setWriteId(ByteString.copyFrom(request.writeId()))
-                .setRequestDigest(request.digest());
+    private static WriteRows.Builder rowsHead(
+            CollectionId collection, RowBatch batch, @Nullable Ids ids, RequestId request) {
+        var out =
+                WriteRows.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setKind(
+                                batch.kind() == WriteKind.ADD
+                                        ? io.lynse.wire.v1.WriteKind.ADD
+                                        : io.lynse.wire.v1.WriteKind.UPSERT)
+                        .setDimension(batch.vectors().dimension())
+                        .setEncoding(elementType(batch.vectors().encoding()))
+                        .setWriteId(ByteString.copyFrom(request.writeId()))
+                        .setRequestDigest(request.digest());
         if (ids != null) out.setIds(ids(ids));
         return out;
     }
 
-    public static MarkRows markRows(CollectionId collection, Ids ids, boolean deleted, RequestId request) {
+    public static MarkRows markRows(
+            CollectionId collection, Ids ids, boolean deleted, RequestId request) {
         return MarkRows.newBuilder()
                 .setCollectionId(collection.value())
                 .setIds(ids(ids))
@@ -170,7 +217,10 @@ public final class Wire {
      * @param ids the ids generated for the request's rows, or null if the request has its own ids
      */
     public static ClaimKey claimKey(RequestId request, Ids.@Nullable Range ids) {
-        var out = ClaimKey.newBuilder().setWriteId(ByteString.copyFrom(request.writeId())).setRequestDigest(request.digest());
+        var out =
+                ClaimKey.newBuilder()
+                        .setWriteId(ByteString.copyFrom(request.writeId()))
+                        .setRequestDigest(request.digest());
         if (ids != null) out.setIds(range(ids));
         return out.build();
     }
@@ -192,36 +242,56 @@ public final class Wire {
 
     /** Parses an entry without copying its vectors and fields. */
     public static RowsEntry rowsEntry(ByteBuffer payload) throws InvalidProtocolBufferException {
-        BulkMessage.Split split = BulkMessage.split(payload, WriteRows.VECTORS_FIELD_NUMBER, WriteRows.FIELDS_FIELD_NUMBER);
-        return new RowsEntry(WriteRows.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
+        BulkMessage.Split split =
+                BulkMessage.split(
+                        payload, WriteRows.VECTORS_FIELD_NUMBER, WriteRows.FIELDS_FIELD_NUMBER);
+        return new RowsEntry(
+                WriteRows.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
     }
 
     /**
      * Decodes a batch.
      *
-     * @throws IllegalArgumentException or FieldFormatException if the parts of the message are inconsistent
+     * @throws IllegalArgumentException or FieldFormatException if the parts of the message are
+     *     inconsistent
      */
     public static RowBatch rowBatch(WriteRows rows) {
-        return rowBatch(new RowsEntry(rows, rows.getVectors().asReadOnlyByteBuffer(), rows.getFields().asReadOnlyByteBuffer()));
+        return rowBatch(
+                new RowsEntry(
+                        rows,
+                        rows.getVectors().asReadOnlyByteBuffer(),
+                        rows.getFields().asReadOnlyByteBuffer()));
     }
 
     /**
      * Decodes a batch.
      *
-     * @throws IllegalArgumentException or FieldFormatException if the parts of the entry are inconsistent
+     * @throws IllegalArgumentException or FieldFormatException if the parts of the entry are
+     *     inconsistent
      */
     public static RowBatch rowBatch(RowsEntry entry) {
         WriteRows rows = entry.head();
-        WriteKind kind = switch (rows.getKind()) {
-            case ADD -> WriteKind.ADD;
-            case UPSERT -> WriteKind.UPSERT;
-            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown write kind");
-        };
-        if (rows.getCount() > 0 && rows.getDimension() < 1) throw new IllegalArgumentException("rows without a dimension");
-        var vectors = new Vectors(rows.getCount(), rows.getDimension(), elementType(rows.getEncoding()), entry.vectors());
-        int @Nullable [] positions = rows.getStamps().getPlacesCount() == 0
-                ? null
-                : rows.getStamps().getPlacesList().stream().mapToInt(Integer::intValue).toArray();
+        WriteKind kind =
+                switch (rows.getKind()) {
+                    case ADD -> WriteKind.ADD;
+                    case UPSERT -> WriteKind.UPSERT;
+                    case UNRECOGNIZED -> throw new IllegalArgumentException("unknown write kind");
+                };
+        if (rows.getCount() > 0 && rows.getDimension() < 1) {
+            throw new IllegalArgumentException("rows without a dimension");
+        }
+        var vectors =
+                new Vectors(
+                        rows.getCount(),
+                        rows.getDimension(),
+                        elementType(rows.getEncoding()),
+                        entry.vectors());
+        int @Nullable [] positions =
+                rows.getStamps().getPlacesCount() == 0
+                        ? null
+                        : rows.getStamps().getPlacesList().stream()
+                                .mapToInt(Integer::intValue)
+                                .toArray();
         return new RowBatch(
                 kind,
                 vectors,
@@ -231,12 +301,14 @@ public final class Wire {
     }
 
     public static SearchOptions options(CollectionId collection, Query.Options options) {
-        var out = SearchOptions.newBuilder()
-                .setCollectionId(collection.value())
-                .setK(options.k())
-                .setWithFields(options.withFields())
-                .setBeam(options.beam());
-        options.threshold().ifPresent(threshold -> out.setThreshold(threshold).setHasThreshold(true));
+        var out =
+                SearchOptions.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setK(options.k())
+                        .setWithFields(options.withFields())
+                        .setBeam(options.beam());
+        options.threshold()
+                .ifPresent(threshold -> out.setThreshold(threshold).setHasThreshold(true));
         if (options.metric() != null) out.setMetric(options.metric().name());
         if (options.where() != null) out.setWhere(options.where().text());
         return out.build();
@@ -247,13 +319,16 @@ public final class Wire {
                 options.getK(),
                 options.getWithFields(),
                 options.getBeam(),
-                options.getHasThreshold() ? OptionalDouble.of(options.getThreshold()) : OptionalDouble.empty(),
+                options.getHasThreshold()
+                        ? OptionalDouble.of(options.getThreshold())
+                        : OptionalDouble.empty(),
                 options.getMetric().isEmpty() ? null : Metric.valueOf(options.getMetric()),
                 options.hasWhere() ? new Condition(options.getWhere()) : null);
     }
 
     public static ByteString vector(float[] vector) {
-        ByteBuffer data = ByteBuffer.allocate(vector.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer data =
+                ByteBuffer.allocate(vector.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         data.asFloatBuffer().put(vector);
         return UnsafeByteOperations.unsafeWrap(data);
     }
@@ -264,14 +339,20 @@ public final class Wire {
      * @throws IllegalArgumentException if the size is not a multiple of four bytes
      */
     public static float[] vector(ByteString data) {
-        if (data.size() % Float.BYTES != 0) throw new IllegalArgumentException("a vector's size must be a multiple of 4 bytes, got " + data.size() + " bytes");
+        if (data.size() % Float.BYTES != 0) {
+            throw new IllegalArgumentException(
+                    "a vector's size must be a multiple of 4 bytes, got " + data.size() + " bytes");
+        }
         var vector = new float[data.size() / Float.BYTES];
         data.asReadOnlyByteBuffer().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
         return vector;
     }
 
     public static io.lynse.wire.v1.Hits hits(Hits hits) {
-        var out = io.lynse.wire.v1.Hits.newBuilder().setIds(ids(hits.ids())).setFields(bytes(hits.fields().bytes()));
+        var out =
+                io.lynse.wire.v1.Hits.newBuilder()
+                        .setIds(ids(hits.ids()))
+                        .setFields(bytes(hits.fields().bytes()));
         for (float score : hits.scores()) out.addScores(score);
         return out.build();
     }
@@ -279,7 +360,10 @@ public final class Wire {
     public static Hits hits(io.lynse.wire.v1.Hits hits) {
         var scores = new float[hits.getScoresCount()];
         for (int i = 0; i < scores.length; i++) scores[i] = hits.getScores(i);
-        return new Hits(ids(hits.getIds()), scores, FieldBlock.checked(hits.getFields().asReadOnlyByteBuffer(), scores.length));
+        return new Hits(
+                ids(hits.getIds()),
+                scores,
+                FieldBlock.checked(hits.getFields().asReadOnlyByteBuffer(), scores.length));
     }
 
     public static void select(ReadRowsRequest.Builder request, RowSelection selection) {
@@ -299,24 +383,36 @@ public final class Wire {
             case TAIL -> new RowSelection.Tail(request.getTail());
             case DELETED -> new RowSelection.Deleted();
             case WHERE -> new RowSelection.Where(new Condition(request.getWhere()));
-            case WHICH_NOT_SET -> throw new IllegalArgumentException("the request has no row selection");
+            case WHICH_NOT_SET ->
+                    throw new IllegalArgumentException("the request has no row selection");
         };
     }
 
     public static RowsReply rows(Rows rows) {
-        return rowsHead(rows).setVectors(bytes(rows.vectors().data())).setFields(bytes(rows.fields().bytes())).build();
+        return rowsHead(rows)
+                .setVectors(bytes(rows.vectors().data()))
+                .setFields(bytes(rows.fields().bytes()))
+                .build();
     }
 
     /** Returns the same message as {@code rows}, without copying the vectors and fields. */
     public static BulkMessage rowsReply(Rows rows) {
-        return new BulkMessage(rowsHead(rows).build(), List.of(
-                new BulkMessage.Part(RowsReply.VECTORS_FIELD_NUMBER, rows.vectors().data()),
-                new BulkMessage.Part(RowsReply.FIELDS_FIELD_NUMBER, rows.fields().bytes())));
+        return new BulkMessage(
+                rowsHead(rows).build(),
+                List.of(
+                        new BulkMessage.Part(RowsReply.VECTORS_FIELD_NUMBER, rows.vectors().data()),
+                        new BulkMessage.Part(
+                                RowsReply.FIELDS_FIELD_NUMBER, rows.fields().bytes())));
     }
 
     private static RowsReply.Builder rowsHead(Rows rows) {
-        var out = RowsReply.newBuilder().setDimension(rows.vectors().dimension()).setIds(ids(rows.ids()));
-        for (OrderStamp stamp : rows.stamps()) out.addStampClocks(stamp.clock()).addStampPlaces(stamp.position());
+        var out =
+                RowsReply.newBuilder()
+                        .setDimension(rows.vectors().dimension())
+                        .setIds(ids(rows.ids()));
+        for (OrderStamp stamp : rows.stamps()) {
+            out.addStampClocks(stamp.clock()).addStampPlaces(stamp.position());
+        }
         return out;
     }
 
@@ -328,13 +424,21 @@ public final class Wire {
     public record ParsedRowsReply(RowsReply head, ByteBuffer vectors, ByteBuffer fields) {}
 
     /** Parses a reply without copying its vectors and fields. */
-    public static ParsedRowsReply parseRowsReply(ByteBuffer reply) throws InvalidProtocolBufferException {
-        BulkMessage.Split split = BulkMessage.split(reply, RowsReply.VECTORS_FIELD_NUMBER, RowsReply.FIELDS_FIELD_NUMBER);
-        return new ParsedRowsReply(RowsReply.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
+    public static ParsedRowsReply parseRowsReply(ByteBuffer reply)
+            throws InvalidProtocolBufferException {
+        BulkMessage.Split split =
+                BulkMessage.split(
+                        reply, RowsReply.VECTORS_FIELD_NUMBER, RowsReply.FIELDS_FIELD_NUMBER);
+        return new ParsedRowsReply(
+                RowsReply.parseFrom(split.head()), split.parts().get(0), split.parts().get(1));
     }
 
     public static Rows rows(RowsReply rows) {
-        return rows(new ParsedRowsReply(rows, rows.getVectors().asReadOnlyByteBuffer(), rows.getFields().asReadOnlyByteBuffer()));
+        return rows(
+                new ParsedRowsReply(
+                        rows,
+                        rows.getVectors().asReadOnlyByteBuffer(),
+                        rows.getFields().asReadOnlyByteBuffer()));
     }
 
     public static Rows rows(ParsedRowsReply parsed) {
@@ -342,10 +446,16 @@ public final class Wire {
         Ids ids = ids(rows.getIds());
         boolean withVectors = parsed.vectors().hasRemaining();
         var stamps = new OrderStamp[rows.getStampClocksCount()];
-        for (int i = 0; i < stamps.length; i++) stamps[i] = new OrderStamp(rows.getStampClocks(i), rows.getStampPlaces(i));
+        for (int i = 0; i < stamps.length; i++) {
+            stamps[i] = new OrderStamp(rows.getStampClocks(i), rows.getStampPlaces(i));
+        }
         return new Rows(
                 ids,
-                new Vectors(withVectors ? ids.size() : 0, rows.getDimension(), ElementType.FLOAT32, parsed.vectors()),
+                new Vectors(
+                        withVectors ? ids.size() : 0,
+                        rows.getDimension(),
+                        ElementType.FLOAT32,
+                        parsed.vectors()),
                 FieldBlock.checked(parsed.fields(), ids.size()),
                 stamps);
     }
@@ -364,26 +474,30 @@ public final class Wire {
 
     /** Returns the state of a collection whose statistics are unavailable. */
     public static CollectionState state(CollectionInfo info) {
-        var out = CollectionState.newBuilder()
-                .setCollectionId(info.id().value())
-                .setDatabase(info.name().database())
-                .setCollection(info.name().collection())
-                .setDimension(info.dimension())
-                .setElementType(elementType(info.elementType()))
-                .setLargestIntId(-1);
+        var out =
+                CollectionState.newBuilder()
+                        .setCollectionId(info.id().value())
+                        .setDatabase(info.name().database())
+                        .setCollection(info.name().collection())
+                        .setDimension(info.dimension())
+                        .setElementType(elementType(info.elementType()))
+                        .setLargestIntId(-1);
         if (info.description() != null) out.setDescription(info.description());
         if (info.indexMode() != null) out.setIndexMode(info.indexMode().text());
         return out.build();
     }
 
     public static CollectionStats stats(CollectionState state) {
-        var info = new CollectionInfo(
-                new CollectionId(state.getCollectionId()),
-                new CollectionName(state.getDatabase(), state.getCollection()),
-                state.getDimension(),
-                elementType(state.getElementType()),
-                state.hasDescription() ? state.getDescription() : null,
-                state.hasIndexMode() ? IndexMode.parse(state.getIndexMode()).orElseThrow() : null);
+        var info =
+                new CollectionInfo(
+                        new CollectionId(state.getCollectionId()),
+                        new CollectionName(state.getDatabase(), state.getCollection()),
+                        state.getDimension(),
+                        elementType(state.getElementType()),
+                        state.hasDescription() ? state.getDescription() : null,
+                        state.hasIndexMode()
+                                ? IndexMode.parse(state.getIndexMode()).orElseThrow()
+                                : null);
         return new CollectionStats(
                 info,
                 state.getRows(),

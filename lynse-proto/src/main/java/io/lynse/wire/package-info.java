@@ -1,4 +1,7 @@
-/** Conversions between generated protobuf messages and model records. This is the only code that uses both. */
+/**
+ * Conversions between generated protobuf messages and model records. This is the only code that
+ * uses both.
+ */
 @NullMarked
 package io.lynse.wire;
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.error.LynseException;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.junit.jupiter.api.Test;
 
 class RequestMemoryTest {
 
@@ -36,7 +38,9 @@ class RequestMemoryTest {
             assertThat(block.position()).isEqualTo(8);
             assertThat(block.capacity()).isEqualTo(size);
             assertThat(block.getLong(0)).isEqualTo(0x0102030405060708L);
-            if (old.isDirect()) assertThatThrownBy(() -> old.get(0)).isInstanceOf(IllegalStateException.class);
+            if (old.isDirect()) {
+                assertThatThrownBy(() -> old.get(0)).isInstanceOf(IllegalStateException.class);
+            }
         }
         assertThat(heap.usedBytes()).isZero();
         assertThat(offHeap.usedBytes()).isEqualTo(3 * LARGE);
@@ -67,10 +71,12 @@ class RequestMemoryTest {
 
     @Test
     void retainedTaskCanContinueAfterRequestEnds() {
-        ByteBuffer block = memory.whileRetained(() -> {
-            memory.close();
-            return memory.allocate(LARGE).putLong(0, 1);
-        });
+        ByteBuffer block =
+                memory.whileRetained(
+                        () -> {
+                            memory.close();
+                            return memory.allocate(LARGE).putLong(0, 1);
+                        });
         assertThatThrownBy(() -> block.get(0)).isInstanceOf(IllegalStateException.class);
         assertThat(offHeap.usedBytes()).isZero();
     }

@@ -7,19 +7,27 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 
 class IdempotencyKeyTest {
 
     private static final CollectionId ONE = new CollectionId(1);
 
     @ParameterizedTest
-    @ValueSource(strings = {"k", "8e03978e-40d5-43dd-bc93-6894a57f9324", "\"quoted as the standard has it\"", "a/b c~!"})
+    @ValueSource(
+            strings = {
+                "k",
+                "8e03978e-40d5-43dd-bc93-6894a57f9324",
+                "\"quoted as the standard has it\"",
+                "a/b c~!"
+            })
     void acceptsPrintableAscii(String text) {
         assertThat(new IdempotencyKey(text).text()).isEqualTo(text);
     }
@@ -37,11 +45,19 @@ class IdempotencyKeyTest {
     }
 
     private static void assertRejected(String text) {
-        assertThatThrownBy(() -> new IdempotencyKey(text)).isInstanceOfSatisfying(LynseException.class, rejected ->
-                assertThat(rejected.error()).isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> {
-                    assertThat(error.field()).isEqualTo("Idempotency-Key");
-                    assertThat(error.reason()).startsWith("Idempotency-Key: ");
-                }));
+        assertThatThrownBy(() -> new IdempotencyKey(text))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        rejected ->
+                                assertThat(rejected.error())
+                                        .isInstanceOfSatisfying(
+                                                LynseError.InvalidArgument.class,
+                                                error -> {
+                                                    assertThat(error.field())
+                                                            .isEqualTo("Idempotency-Key");
+                                                    assertThat(error.reason())
+                                                            .startsWith("Idempotency-Key: ");
+                                                }));
     }
 
     @Test
@@ -51,7 +67,8 @@ class IdempotencyKeyTest {
         assertThat(id).isNotEqualTo(new IdempotencyKey("k").writeId(new CollectionId(2), "p"));
         assertThat(id).isNotEqualTo(new IdempotencyKey("k").writeId(ONE, "q"));
         assertThat(id).isNotEqualTo(new IdempotencyKey("l").writeId(ONE, "p"));
-        assertThat(new IdempotencyKey("kp").writeId(ONE, "")).isNotEqualTo(id); // the end of the key is delimited
+        // The end of the key is delimited.
+        assertThat(new IdempotencyKey("kp").writeId(ONE, "")).isNotEqualTo(id);
     }
 
     @Test
@@ -59,17 +76,38 @@ class IdempotencyKeyTest {
         var digests = new HashSet<Long>();
         Vectors two = Vectors.of(new float[] {1, 2}, new float[] {3, 4});
         FieldBlock fields = FieldBlock.of(List.of(Fields.of(Map.of("n", 1)), Fields.EMPTY));
-        for (RowBatch batch : List.of(
-                new RowBatch(WriteKind.ADD, two, Ids.of(1, 2), FieldBlock.NONE),
-                new RowBatch(WriteKind.UPSERT, two, Ids.of(1, 2), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, two, Ids.of(2, 1), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, two, Ids.of(List.of(RowId.of(1), RowId.of("2"))), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, two, Ids.of(List.of(RowId.of("1"), RowId.of("2"))), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, two, null, FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, two, Ids.of(1, 2), fields),
-                new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2}, new float[] {3, 5}), Ids.of(1, 2), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, new Vectors(1, 4, two.encoding(), two.data()), Ids.of(1), FieldBlock.NONE),
-                new RowBatch(WriteKind.ADD, new Vectors(2, 4, ElementType.FLOAT16, two.data()), Ids.of(1, 2), FieldBlock.NONE))) {
+        for (RowBatch batch :
+                List.of(
+                        new RowBatch(WriteKind.ADD, two, Ids.of(1, 2), FieldBlock.NONE),
+                        new RowBatch(WriteKind.UPSERT, two, Ids.of(1, 2), FieldBlock.NONE),
+                        new RowBatch(WriteKind.ADD, two, Ids.of(2, 1), FieldBlock.NONE),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                two,
+                                Ids.of(List.of(RowId.of(1), RowId.of("2"))),
+                                FieldBlock.NONE),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                two,
+                                Ids.of(List.of(RowId.of("1"), RowId.of("2"))),
+                                FieldBlock.NONE),
+                        new RowBatch(WriteKind.ADD, two, null, FieldBlock.NONE),
+                        new RowBatch(WriteKind.ADD, two, Ids.of(1, 2), fields),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                Vectors.of(new float[] {1, 2}, new float[] {3, 5}),
+                                Ids.of(1, 2),
+                                FieldBlock.NONE),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                new Vectors(1, 4, two.encoding(), two.data()),
+                                Ids.of(1),
+                                FieldBlock.NONE),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                new Vectors(2, 4, ElementType.FLOAT16, two.data()),
+                                Ids.of(1, 2),
+                                FieldBlock.NONE))) {
             assertThat(digests.add(RequestDigest.of(batch))).as("%s", batch).isTrue();
         }
         assertThat(digests.add(RequestDigest.of(Ids.of(1, 2), true))).isTrue();
@@ -85,8 +123,15 @@ class IdempotencyKeyTest {
         Vectors vectors = Vectors.of(new float[] {1}, new float[] {2});
         var range = new RowBatch(WriteKind.ADD, vectors, Ids.range(5, 2), FieldBlock.NONE);
         var list = new RowBatch(WriteKind.ADD, vectors, Ids.of(5, 6), FieldBlock.NONE);
-        var mixed = new RowBatch(WriteKind.ADD, vectors, Ids.of(List.of(RowId.of(5), RowId.of(6))), FieldBlock.NONE);
-        assertThat(RequestDigest.of(range)).isEqualTo(RequestDigest.of(list)).isEqualTo(RequestDigest.of(mixed));
+        var mixed =
+                new RowBatch(
+                        WriteKind.ADD,
+                        vectors,
+                        Ids.of(List.of(RowId.of(5), RowId.of(6))),
+                        FieldBlock.NONE);
+        assertThat(RequestDigest.of(range))
+                .isEqualTo(RequestDigest.of(list))
+                .isEqualTo(RequestDigest.of(mixed));
         assertThat(vectors.data().remaining()).isEqualTo(8);
     }
 }

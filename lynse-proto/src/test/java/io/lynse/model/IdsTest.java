@@ -3,8 +3,9 @@ package io.lynse.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class IdsTest {
 
@@ -16,7 +17,8 @@ class IdsTest {
             assertThat(ids.toList()).isEqualTo(expected);
             assertThat(ids.allInts()).isTrue();
             assertThat(ids.intAt(1)).isEqualTo(8);
-            assertThat(ids.pick(new int[] {2, 0}).toList()).containsExactly(RowId.of(9), RowId.of(7));
+            assertThat(ids.pick(new int[] {2, 0}).toList())
+                    .containsExactly(RowId.of(9), RowId.of(7));
         }
     }
 
@@ -31,7 +33,8 @@ class IdsTest {
     void picksFromMixedIds() {
         Ids mixed = Ids.of(List.of(RowId.of("a"), RowId.of(1), RowId.of("b")));
         assertThat(mixed.allInts()).isFalse();
-        assertThat(mixed.pick(new int[] {2, 1}).toList()).containsExactly(RowId.of("b"), RowId.of(1));
+        assertThat(mixed.pick(new int[] {2, 1}).toList())
+                .containsExactly(RowId.of("b"), RowId.of(1));
         assertThat(mixed.pick(new int[] {1})).isEqualTo(Ids.of(1));
         assertThat(mixed.intAt(1)).isEqualTo(1);
         assertThatThrownBy(() -> mixed.intAt(0)).isInstanceOf(IllegalStateException.class);
@@ -41,10 +44,12 @@ class IdsTest {
     void aRangeMayReachTheLargestIdAndNotBeyond() {
         assertThat(Ids.range(Long.MAX_VALUE, 1).get(0)).isEqualTo(RowId.of(Long.MAX_VALUE));
         assertThat(Ids.range(Long.MAX_VALUE - 1, 2).intAt(1)).isEqualTo(Long.MAX_VALUE);
-        assertThatThrownBy(() -> Ids.range(Long.MAX_VALUE, 2)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Ids.range(Long.MAX_VALUE, 2))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Ids.range(-1, 2)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Ids.range(0, -1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Ids.range(0, 2).get(2)).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThatThrownBy(() -> Ids.range(0, 2).get(2))
+                .isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> Ids.of(1, -2)).isInstanceOf(IllegalArgumentException.class);
     }
 }

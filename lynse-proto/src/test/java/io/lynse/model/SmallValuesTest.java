@@ -7,12 +7,14 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 class SmallValuesTest {
 
@@ -32,7 +34,8 @@ class SmallValuesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 10_000, 65_536, -20_000})
     void rejectsGrpcPortWithoutHttpPort(int grpc) {
-        assertThatThrownBy(() -> GrpcPort.httpPort(grpc)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> GrpcPort.httpPort(grpc))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
@@ -77,9 +80,13 @@ class SmallValuesTest {
         var clock = new HybridClock(() -> 1);
         var seen = java.util.concurrent.ConcurrentHashMap.<Long>newKeySet();
         var threads = new Thread[4];
-        for (int i = 0; i < threads.length; i++) threads[i] = Thread.startVirtualThread(() -> {
-            for (int n = 0; n < 5_000; n++) seen.add(clock.next());
-        });
+        for (int i = 0; i < threads.length; i++) {
+            threads[i] =
+                    Thread.startVirtualThread(
+                            () -> {
+                                for (int n = 0; n < 5_000; n++) seen.add(clock.next());
+                            });
+        }
         for (Thread thread : threads) thread.join();
         assertThat(seen).hasSize(20_000);
     }

@@ -3,11 +3,12 @@ package io.lynse.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 class VectorsTest {
 
@@ -38,16 +39,24 @@ class VectorsTest {
     void findsTheFirstRowThatIsNotFinite() {
         for (int bits = 0; bits < 0x10000; bits++) {
             boolean finite = Float.isFinite(Float.float16ToFloat((short) bits));
-            if (half((short) bits).firstNonFiniteRow() != (finite ? -1 : 0)) assertThat(finite).as("bits %04x", bits).isEqualTo(!finite);
+            if (half((short) bits).firstNonFiniteRow() != (finite ? -1 : 0)) {
+                assertThat(finite).as("bits %04x", bits).isEqualTo(!finite);
+            }
         }
     }
 
     @ParameterizedTest
     @ValueSource(floats = {Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY})
     void findsNonFiniteFloat32(float value) {
-        assertThat(Vectors.of(new float[] {0, 1}, new float[] {Float.MAX_VALUE, -Float.MAX_VALUE}, new float[] {0, value}).firstNonFiniteRow())
+        assertThat(
+                        Vectors.of(
+                                        new float[] {0, 1},
+                                        new float[] {Float.MAX_VALUE, -Float.MAX_VALUE},
+                                        new float[] {0, value})
+                                .firstNonFiniteRow())
                 .isEqualTo(2);
-        assertThat(Vectors.of(new float[] {Float.MIN_VALUE, -0.0f}).firstNonFiniteRow()).isEqualTo(-1);
+        assertThat(Vectors.of(new float[] {Float.MIN_VALUE, -0.0f}).firstNonFiniteRow())
+                .isEqualTo(-1);
     }
 
     @Test
@@ -64,14 +73,27 @@ class VectorsTest {
         assertThatThrownBy(() -> new Vectors(2, 2, ElementType.FLOAT32, ByteBuffer.allocate(15)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Expected 16 bytes, got 15");
-        assertThatThrownBy(() -> new Vectors(1 << 30, 1 << 30, ElementType.FLOAT32, ByteBuffer.allocate(0))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Vectors(-1, 0, ElementType.FLOAT32, ByteBuffer.allocate(0))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Vectors.of(new float[] {1}, new float[] {1, 2})).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(
+                        () ->
+                                new Vectors(
+                                        1 << 30,
+                                        1 << 30,
+                                        ElementType.FLOAT32,
+                                        ByteBuffer.allocate(0)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Vectors(-1, 0, ElementType.FLOAT32, ByteBuffer.allocate(0)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Vectors.of(new float[] {1}, new float[] {1, 2}))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThat(Vectors.of().count()).isZero();
     }
 
     private static Vectors half(short bits) {
-        ByteBuffer data = ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putShort(0, (short) 0x3C00).putShort(2, bits);
+        ByteBuffer data =
+                ByteBuffer.allocate(4)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putShort(0, (short) 0x3C00)
+                        .putShort(2, bits);
         return new Vectors(1, 2, ElementType.FLOAT16, data);
     }
 }

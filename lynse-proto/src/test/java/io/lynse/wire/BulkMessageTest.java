@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.model.ByteRuns;
 import io.lynse.wire.v1.RowsReply;
 import io.lynse.wire.v1.WriteRows;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 class BulkMessageTest {
 
@@ -23,9 +26,19 @@ class BulkMessageTest {
 
     private final byte[] vectors = bytes(200_000);
     private final byte[] fields = bytes(300);
-    private final WriteRows head = WriteRows.newBuilder().setCollectionId(7).setCount(5).setDimension(10_000).setRequestDigest(-1)
-            .setWriteId(ByteString.copyFrom(bytes(16))).build();
-    private final WriteRows complete = head.toBuilder().setVectors(ByteString.copyFrom(vectors)).setFields(ByteString.copyFrom(fields)).build();
+    private final WriteRows head =
+            WriteRows.newBuilder()
+                    .setCollectionId(7)
+                    .setCount(5)
+                    .setDimension(10_000)
+                    .setRequestDigest(-1)
+                    .setWriteId(ByteString.copyFrom(bytes(16)))
+                    .build();
+    private final WriteRows complete =
+            head.toBuilder()
+                    .setVectors(ByteString.copyFrom(vectors))
+                    .setFields(ByteString.copyFrom(fields))
+                    .build();
 
     @Test
     void serializesLikeProtobuf() throws IOException {
@@ -52,7 +65,8 @@ class BulkMessageTest {
         expected.write(vectors, 100_000, 90_000);
         expected.write(vectors, 7, 5);
         var message = new BulkMessage(head, List.of(new BulkMessage.Part(VECTORS, runs.build())));
-        WriteRows same = head.toBuilder().setVectors(ByteString.copyFrom(expected.toByteArray())).build();
+        WriteRows same =
+                head.toBuilder().setVectors(ByteString.copyFrom(expected.toByteArray())).build();
         ByteBuffer written = ByteBuffer.allocate((int) message.size());
         message.writeTo(written);
         assertThat(WriteRows.parseFrom(written.flip())).isEqualTo(same);
@@ -60,7 +74,8 @@ class BulkMessageTest {
             var chunks = new ArrayList<ByteString>();
             message.writeTo(new ChunkStream(message.size(), chunkBytes, chunks::add));
             assertThat(WriteRows.parseFrom(ByteString.copyFrom(chunks))).isEqualTo(same);
-            assertThat(chunks.subList(0, chunks.size() - 1)).allMatch(chunk -> chunk.size() == chunkBytes);
+            assertThat(chunks.subList(0, chunks.size() - 1))
+                    .allMatch(chunk -> chunk.size() == chunkBytes);
         }
     }
 
@@ -72,11 +87,16 @@ class BulkMessageTest {
 
     @Test
     void splitsIntoViews() throws IOException {
-        ByteBuffer payload = ByteBuffer.allocateDirect(complete.getSerializedSize() + 9).position(4).put(complete.toByteArray());
+        ByteBuffer payload =
+                ByteBuffer.allocateDirect(complete.getSerializedSize() + 9)
+                        .position(4)
+                        .put(complete.toByteArray());
         payload.limit(payload.position()).position(4);
         BulkMessage.Split split = BulkMessage.split(payload, VECTORS, FIELDS);
         assertThat(WriteRows.parseFrom(split.head())).isEqualTo(head);
-        assertThat(split.parts()).allMatch(ByteBuffer::isDirect).containsExactly(ByteBuffer.wrap(vectors), ByteBuffer.wrap(fields));
+        assertThat(split.parts())
+                .allMatch(ByteBuffer::isDirect)
+                .containsExactly(ByteBuffer.wrap(vectors), ByteBuffer.wrap(fields));
         assertThat(payload.position()).isEqualTo(4);
     }
 
@@ -85,37 +105,66 @@ class BulkMessageTest {
         var twice = new ByteArrayOutputStream();
         complete.writeTo(twice);
         WriteRows.newBuilder().setVectors(ByteString.copyFromUtf8("last")).build().writeTo(twice);
-        BulkMessage.Split split = BulkMessage.split(ByteBuffer.wrap(twice.toByteArray()), VECTORS, 99);
-        assertThat(split.parts()).containsExactly(ByteBuffer.wrap("last".getBytes(java.nio.charset.StandardCharsets.US_ASCII)), ByteBuffer.allocate(0));
-        assertThat(WriteRows.parseFrom(split.head())).isEqualTo(complete.toBuilder().clearVectors().build());
+        BulkMessage.Split split =
+                BulkMessage.split(ByteBuffer.wrap(twice.toByteArray()), VECTORS, 99);
+        assertThat(split.parts())
+                .containsExactly(
+                        ByteBuffer.wrap(
+                                "last".getBytes(java.nio.charset.StandardCharsets.US_ASCII)),
+                        ByteBuffer.allocate(0));
+        assertThat(WriteRows.parseFrom(split.head()))
+                .isEqualTo(complete.toBuilder().clearVectors().build());
         assertThat(BulkMessage.split(ByteBuffer.allocate(0), 1).head()).isEmpty();
     }
 
-    /** Mutated bytes must either be rejected, or be split into the same content that protobuf parses. */
+    /**
+     * Mutated bytes must either be rejected, or be split into the same content that protobuf
+     * parses.
+     */
     @Test
     void rejectsMalformedBytes() {
-        byte[] good = RowsReply.newBuilder().setDimension(3).addStampClocks(1).addStampPlaces(300).setVectors(ByteString.copyFrom(bytes(40))).build().toByteArray();
+        byte[] good =
+                RowsReply.newBuilder()
+                        .setDimension(3)
+                        .addStampClocks(1)
+                        .addStampPlaces(300)
+                        .setVectors(ByteString.copyFrom(bytes(40)))
+                        .build()
+                        .toByteArray();
         long seed = System.nanoTime();
         var random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             byte[] broken = java.util.Arrays.copyOf(good, random.nextInt(good.length + 1));
-            for (int flips = random.nextInt(3); flips > 0 && broken.length > 0; flips--) broken[random.nextInt(broken.length)] ^= (byte) (1 << random.nextInt(8));
+            for (int flips = random.nextInt(3); flips > 0 && broken.length > 0; flips--) {
+                broken[random.nextInt(broken.length)] ^= (byte) (1 << random.nextInt(8));
+            }
             try {
-                BulkMessage.Split split = BulkMessage.split(ByteBuffer.wrap(broken), RowsReply.VECTORS_FIELD_NUMBER);
+                BulkMessage.Split split =
+                        BulkMessage.split(ByteBuffer.wrap(broken), RowsReply.VECTORS_FIELD_NUMBER);
                 RowsReply read = RowsReply.parseFrom(broken);
-                assertThat(split.parts().getFirst()).as("seed %d", seed).isEqualTo(read.getVectors().asReadOnlyByteBuffer());
-                assertThat(RowsReply.parseFrom(split.head())).as("seed %d", seed).isEqualTo(read.toBuilder().clearVectors().build());
+                assertThat(split.parts().getFirst())
+                        .as("seed %d", seed)
+                        .isEqualTo(read.getVectors().asReadOnlyByteBuffer());
+                assertThat(RowsReply.parseFrom(split.head()))
+                        .as("seed %d", seed)
+                        .isEqualTo(read.toBuilder().clearVectors().build());
             } catch (InvalidProtocolBufferException rejected) {
-                // A rejection by either parser is enough, because callers always parse the head after splitting.
+                // A rejection by either parser is enough, because callers always parse the head
+                // after splitting.
             }
         }
-        assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0x32, 5, 1}), VECTORS)).isInstanceOf(InvalidProtocolBufferException.class);
-        assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0x33}), VECTORS)).isInstanceOf(InvalidProtocolBufferException.class);
-        assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0}), VECTORS)).isInstanceOf(InvalidProtocolBufferException.class);
+        assertThatThrownBy(
+                        () -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0x32, 5, 1}), VECTORS))
+                .isInstanceOf(InvalidProtocolBufferException.class);
+        assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0x33}), VECTORS))
+                .isInstanceOf(InvalidProtocolBufferException.class);
+        assertThatThrownBy(() -> BulkMessage.split(ByteBuffer.wrap(new byte[] {0}), VECTORS))
+                .isInstanceOf(InvalidProtocolBufferException.class);
     }
 
     private static BulkMessage.Part part(int number, byte[] bytes) {
-        return new BulkMessage.Part(number, ByteBuffer.allocateDirect(bytes.length).put(bytes).flip());
+        return new BulkMessage.Part(
+                number, ByteBuffer.allocateDirect(bytes.length).put(bytes).flip());
     }
 
     private static byte[] bytes(int count) {

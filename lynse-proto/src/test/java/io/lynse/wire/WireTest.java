@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -30,27 +31,35 @@ import io.lynse.model.index.Metric;
 import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.RowsReply;
 import io.lynse.wire.v1.WriteRows;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class WireTest {
 
     private static final CollectionId COLLECTION = new CollectionId(7);
-    private static final Vectors VECTORS = Vectors.of(new float[] {1, -2}, new float[] {0.5f, Float.MIN_VALUE});
-    private static final FieldBlock FIELDS = FieldBlock.of(Arrays.asList(Fields.of(Map.of("a", List.of(1L, "é"))), null));
+    private static final Vectors VECTORS =
+            Vectors.of(new float[] {1, -2}, new float[] {0.5f, Float.MIN_VALUE});
+    private static final FieldBlock FIELDS =
+            FieldBlock.of(Arrays.asList(Fields.of(Map.of("a", List.of(1L, "é"))), null));
     private static final byte[] WRITE_ID = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16};
 
     static Stream<Ids> ids() {
         return Stream.of(
-                Ids.NONE, Ids.range(0, 0), Ids.range(5, 1_000_000), Ids.range(Long.MAX_VALUE, 1), Ids.of(0, Long.MAX_VALUE, 3),
+                Ids.NONE,
+                Ids.range(0, 0),
+                Ids.range(5, 1_000_000),
+                Ids.range(Long.MAX_VALUE, 1),
+                Ids.of(0, Long.MAX_VALUE, 3),
                 Ids.of(List.of(RowId.of("x"), RowId.of(0), RowId.of("é\uD83D\uDE00"))));
     }
 
@@ -62,19 +71,32 @@ class WireTest {
 
     @Test
     void rejectsMalformedIds() {
-        var two = Wire.ids(Ids.of(1)).toBuilder().setRange(Wire.ids(Ids.range(0, 2)).getRange()).build();
+        var two =
+                Wire.ids(Ids.of(1)).toBuilder()
+                        .setRange(Wire.ids(Ids.range(0, 2)).getRange())
+                        .build();
         assertThatThrownBy(() -> Wire.ids(two)).isInstanceOf(IllegalArgumentException.class);
         var negative = io.lynse.wire.v1.Ids.newBuilder().addInts(-1).build();
         assertThatThrownBy(() -> Wire.ids(negative)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Wire.id(io.lynse.wire.v1.RowId.getDefaultInstance())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Wire.id(io.lynse.wire.v1.RowId.getDefaultInstance()))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     static Stream<RowBatch> batches() {
         return Stream.of(
                 new RowBatch(WriteKind.ADD, VECTORS, null, FieldBlock.NONE),
                 new RowBatch(WriteKind.ADD, VECTORS, Ids.range(3, 2), FIELDS),
-                new RowBatch(WriteKind.UPSERT, VECTORS, Ids.of(List.of(RowId.of("a"), RowId.of(9))), FIELDS, new int[] {4, 2}),
-                new RowBatch(WriteKind.UPSERT, new Vectors(3, 1, ElementType.FLOAT16, ByteBuffer.allocateDirect(6)), Ids.of(1, 2, 3), FieldBlock.NONE),
+                new RowBatch(
+                        WriteKind.UPSERT,
+                        VECTORS,
+                        Ids.of(List.of(RowId.of("a"), RowId.of(9))),
+                        FIELDS,
+                        new int[] {4, 2}),
+                new RowBatch(
+                        WriteKind.UPSERT,
+                        new Vectors(3, 1, ElementType.FLOAT16, ByteBuffer.allocateDirect(6)),
+                        Ids.of(1, 2, 3),
+                        FieldBlock.NONE),
                 new RowBatch(WriteKind.ADD, Vectors.of(), Ids.NONE, FieldBlock.NONE));
     }
 
@@ -96,23 +118,51 @@ class WireTest {
 
     @Test
     void partOfBatchKeepsRowsAndTheirPositions() throws InvalidProtocolBufferException {
-        var vectors = Vectors.of(new float[] {0, 1}, new float[] {2, 3}, new float[] {4, 5}, new float[] {6, 7});
-        var fields = FieldBlock.of(Arrays.asList(Fields.of(Map.of("n", 0)), null, Fields.of(Map.of("n", 2)), Fields.EMPTY));
-        var batch = new RowBatch(WriteKind.UPSERT, vectors, Ids.range(7, 4), fields, new int[] {3, 5, 8, 9});
-        BulkMessage sent = Wire.rowsEntry(COLLECTION, batch, new int[] {0, 2, 3}, 99, new RequestId(WRITE_ID, 7));
+        var vectors =
+                Vectors.of(
+                        new float[] {0, 1},
+                        new float[] {2, 3},
+                        new float[] {4, 5},
+                        new float[] {6, 7});
+        var fields =
+                FieldBlock.of(
+                        Arrays.asList(
+                                Fields.of(Map.of("n", 0)),
+                                null,
+                                Fields.of(Map.of("n", 2)),
+                                Fields.EMPTY));
+        var batch =
+                new RowBatch(
+                        WriteKind.UPSERT, vectors, Ids.range(7, 4), fields, new int[] {3, 5, 8, 9});
+        BulkMessage sent =
+                Wire.rowsEntry(
+                        COLLECTION, batch, new int[] {0, 2, 3}, 99, new RequestId(WRITE_ID, 7));
         ByteBuffer payload = ByteBuffer.allocateDirect((int) sent.size());
         sent.writeTo(payload);
         RowBatch part = Wire.rowBatch(Wire.rowsEntry(payload.flip()));
         assertThat(part.kind()).isEqualTo(WriteKind.UPSERT);
         assertThat(part.ids()).isEqualTo(Ids.of(7, 9, 10));
-        assertThat(part.vectors()).isEqualTo(Vectors.of(new float[] {0, 1}, new float[] {4, 5}, new float[] {6, 7}));
-        assertThat(part.fields()).isEqualTo(FieldBlock.of(Arrays.asList(Fields.of(Map.of("n", 0)), Fields.of(Map.of("n", 2)), Fields.EMPTY)));
+        assertThat(part.vectors())
+                .isEqualTo(Vectors.of(new float[] {0, 1}, new float[] {4, 5}, new float[] {6, 7}));
+        assertThat(part.fields())
+                .isEqualTo(
+                        FieldBlock.of(
+                                Arrays.asList(
+                                        Fields.of(Map.of("n", 0)),
+                                        Fields.of(Map.of("n", 2)),
+                                        Fields.EMPTY)));
         assertThat(part.positions()).containsExactly(3, 8, 9);
     }
 
     @Test
     void completeBatchCarriesNoPositions() throws InvalidProtocolBufferException {
-        BulkMessage sent = Wire.rowsEntry(COLLECTION, new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS), new int[] {0, 1}, 99, new RequestId(WRITE_ID, 7));
+        BulkMessage sent =
+                Wire.rowsEntry(
+                        COLLECTION,
+                        new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS),
+                        new int[] {0, 1},
+                        99,
+                        new RequestId(WRITE_ID, 7));
         ByteBuffer payload = ByteBuffer.allocate((int) sent.size());
         sent.writeTo(payload);
         assertThat(Wire.rowBatch(Wire.rowsEntry(payload.flip())).positions()).isNull();
@@ -120,25 +170,48 @@ class WireTest {
 
     @Test
     void rejectsInconsistentBatch() {
-        WriteRows good = Wire.writeRows(COLLECTION, new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS), 1, WRITE_ID);
+        WriteRows good =
+                Wire.writeRows(
+                        COLLECTION,
+                        new RowBatch(WriteKind.ADD, VECTORS, Ids.of(1, 2), FIELDS),
+                        1,
+                        WRITE_ID);
         assertThat(Wire.rowBatch(good).count()).isEqualTo(2);
-        List<WriteRows> bad = List.of(
-                good.toBuilder().setCount(3).build(),
-                good.toBuilder().setCount(-1).build(),
-                good.toBuilder().setDimension(-2).build(),
-                good.toBuilder().setCount(Integer.MAX_VALUE).setDimension(0).setVectors(ByteString.EMPTY).build(),
-                good.toBuilder().setIds(Wire.ids(Ids.of(1))).build(),
-                good.toBuilder().setEncodingValue(17).build(),
-                good.toBuilder().setKindValue(17).build(),
-                good.toBuilder().setStamps(good.getStamps().toBuilder().addPlaces(1)).build(),
-                good.toBuilder().setFields(ByteString.copyFrom(new byte[] {1, 9, 9})).build());
-        assertThat(bad).allSatisfy(rows -> assertThatThrownBy(() -> Wire.rowBatch(rows))
-                .isInstanceOfAny(IllegalArgumentException.class, FieldFormatException.class));
+        List<WriteRows> bad =
+                List.of(
+                        good.toBuilder().setCount(3).build(),
+                        good.toBuilder().setCount(-1).build(),
+                        good.toBuilder().setDimension(-2).build(),
+                        good.toBuilder()
+                                .setCount(Integer.MAX_VALUE)
+                                .setDimension(0)
+                                .setVectors(ByteString.EMPTY)
+                                .build(),
+                        good.toBuilder().setIds(Wire.ids(Ids.of(1))).build(),
+                        good.toBuilder().setEncodingValue(17).build(),
+                        good.toBuilder().setKindValue(17).build(),
+                        good.toBuilder()
+                                .setStamps(good.getStamps().toBuilder().addPlaces(1))
+                                .build(),
+                        good.toBuilder()
+                                .setFields(ByteString.copyFrom(new byte[] {1, 9, 9}))
+                                .build());
+        assertThat(bad)
+                .allSatisfy(
+                        rows ->
+                                assertThatThrownBy(() -> Wire.rowBatch(rows))
+                                        .isInstanceOfAny(
+                                                IllegalArgumentException.class,
+                                                FieldFormatException.class));
     }
 
     @Test
     void roundTripsHits() {
-        var hits = new Hits(Ids.of(List.of(RowId.of(4), RowId.of("z"))), new float[] {0.25f, Float.NaN}, FIELDS);
+        var hits =
+                new Hits(
+                        Ids.of(List.of(RowId.of(4), RowId.of("z"))),
+                        new float[] {0.25f, Float.NaN},
+                        FIELDS);
         Hits decoded = Wire.hits(Wire.hits(hits));
         assertThat(decoded.ids()).isEqualTo(hits.ids());
         assertThat(decoded.scores()).containsExactly(hits.scores());
@@ -149,7 +222,8 @@ class WireTest {
     @Test
     void roundTripsRowsWithAndWithoutVectors() throws InvalidProtocolBufferException {
         var stamps = new OrderStamp[] {new OrderStamp(5L << 16, 0), new OrderStamp(5L << 16, 3)};
-        for (Vectors vectors : List.of(VECTORS, new Vectors(0, 2, ElementType.FLOAT32, ByteBuffer.allocate(0)))) {
+        for (Vectors vectors :
+                List.of(VECTORS, new Vectors(0, 2, ElementType.FLOAT32, ByteBuffer.allocate(0)))) {
             var rows = new Rows(Ids.of(1, 2), vectors, FIELDS, stamps);
             Rows decoded = Wire.rows(RowsReply.parseFrom(Wire.rows(rows).toByteString()));
             assertThat(decoded.ids()).isEqualTo(rows.ids());
@@ -163,7 +237,14 @@ class WireTest {
         var name = new CollectionName("db", "c");
         return Stream.of(
                 stats(new CollectionInfo(COLLECTION, name, 0, ElementType.FLOAT32, null, null)),
-                stats(new CollectionInfo(COLLECTION, name, 384, ElementType.FLOAT16, "", IndexMode.parse("hnsw-Cos-sq8").orElseThrow())));
+                stats(
+                        new CollectionInfo(
+                                COLLECTION,
+                                name,
+                                384,
+                                ElementType.FLOAT16,
+                                "",
+                                IndexMode.parse("hnsw-Cos-sq8").orElseThrow())));
     }
 
     private static CollectionStats stats(CollectionInfo info) {
@@ -177,7 +258,12 @@ class WireTest {
     }
 
     static Stream<RowSelection> selections() {
-        return Stream.of(new RowSelection.ById(Ids.of(3, 1)), new RowSelection.ById(Ids.NONE), new RowSelection.Head(0), new RowSelection.Tail(5), new RowSelection.Deleted(),
+        return Stream.of(
+                new RowSelection.ById(Ids.of(3, 1)),
+                new RowSelection.ById(Ids.NONE),
+                new RowSelection.Head(0),
+                new RowSelection.Tail(5),
+                new RowSelection.Deleted(),
                 new RowSelection.Where(new Condition("\"Größe\" = 1")));
     }
 
@@ -191,9 +277,15 @@ class WireTest {
 
     @Test
     void roundTripsQueryOptions() {
-        for (OptionalDouble threshold : List.of(OptionalDouble.empty(), OptionalDouble.of(0), OptionalDouble.of(-1.5))) {
+        for (OptionalDouble threshold :
+                List.of(OptionalDouble.empty(), OptionalDouble.of(0), OptionalDouble.of(-1.5))) {
             var options = new Query.Options(10, true, 64, threshold);
-            for (Query.Options each : List.of(options, options.withMetric(Metric.L2), options.where(new Condition("")), options.where(new Condition("n = 1")))) {
+            for (Query.Options each :
+                    List.of(
+                            options,
+                            options.withMetric(Metric.L2),
+                            options.where(new Condition("")),
+                            options.where(new Condition("n = 1")))) {
                 assertThat(Wire.options(Wire.options(COLLECTION, each))).isEqualTo(each);
             }
         }
@@ -201,15 +293,30 @@ class WireTest {
 
     @Test
     void roundTripsQueryVectors() {
-        assertThat(Wire.vector(Wire.vector(new float[] {1, -0.0f, Float.MAX_VALUE}))).containsExactly(1, -0.0f, Float.MAX_VALUE);
-        assertThatThrownBy(() -> Wire.vector(ByteString.copyFrom(new byte[5]))).isInstanceOf(IllegalArgumentException.class);
+        assertThat(Wire.vector(Wire.vector(new float[] {1, -0.0f, Float.MAX_VALUE})))
+                .containsExactly(1, -0.0f, Float.MAX_VALUE);
+        assertThatThrownBy(() -> Wire.vector(ByteString.copyFrom(new byte[5])))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void roundTripsElementTypes() {
-        for (ElementType type : ElementType.values()) assertThat(Wire.elementType(Wire.elementType(type))).isEqualTo(type);
-        @Nullable IndexMode none = Wire.stats(Wire.state(stats(
-                new CollectionInfo(COLLECTION, new CollectionName("d", "c"), 1, ElementType.FLOAT32, null, null)))).info().indexMode();
+        for (ElementType type : ElementType.values()) {
+            assertThat(Wire.elementType(Wire.elementType(type))).isEqualTo(type);
+        }
+        @Nullable IndexMode none =
+                Wire.stats(
+                                Wire.state(
+                                        stats(
+                                                new CollectionInfo(
+                                                        COLLECTION,
+                                                        new CollectionName("d", "c"),
+                                                        1,
+                                                        ElementType.FLOAT32,
+                                                        null,
+                                                        null))))
+                        .info()
+                        .indexMode();
         assertThat(none).isNull();
     }
 }

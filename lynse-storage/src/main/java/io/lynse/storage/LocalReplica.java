@@ -13,6 +13,9 @@ import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -20,15 +23,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The local replica, as replication uses it. It holds the data directory for its whole life. The {@link Store} in it is
- * absent while the replica is quarantined, and is replaced when a snapshot is installed. Thread-safe.
+ * The local replica, as replication uses it. It holds the data directory for its whole life. The
+ * {@link Store} in it is absent while the replica is quarantined, and is replaced when a snapshot
+ * is installed. Thread-safe.
  */
 public final class LocalReplica implements AutoCloseable {
 
-    private static final Duration RETRY_AFTER = Duration.ofMinutes(1); // Long, because the data must be rebuilt first.
+    // Long, because the data must be rebuilt first.
+    private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
     private volatile OpenedDirectory opened; // Written only while holding this object's lock.
     private @Nullable SnapshotReceiver snapshotReceiver;
@@ -39,14 +43,17 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     /**
-     * Opens a data directory and replays its log up to the last committed entry. If the log or the catalog is corrupt,
-     * the replica opens in {@linkplain #quarantineReason quarantine}.
+     * Opens a data directory and replays its log up to the last committed entry. If the log or the
+     * catalog is corrupt, the replica opens in {@linkplain #quarantineReason quarantine}.
      *
      * @param resources shared with other replicas; closing this replica leaves them running
-     * @throws StorageOpenException if the directory is locked, foreign, inaccessible, or written by a newer version
+     * @throws StorageOpenException if the directory is locked, foreign, inaccessible, or written by
+     *     a newer version
      */
-    public static LocalReplica open(StorageSettings settings, DatasetFormat format, StorageResources resources) {
-        return new LocalReplica(OpenedDirectory.open(new OpenedDirectory.OpenOptions(settings, format, resources)));
+    public static LocalReplica open(
+            StorageSettings settings, DatasetFormat format, StorageResources resources) {
+        return new LocalReplica(
+                OpenedDirectory.open(new OpenedDirectory.OpenOptions(settings, format, resources)));
     }
 
     public NodeId nodeId() {
@@ -67,7 +74,10 @@ public final class LocalReplica implements AutoCloseable {
         return opened.store();
     }
 
-    /** Returns the log. It is a different object after {@link #install}. Throws Unavailable in quarantine. */
+    /**
+     * Returns the log. It is a different object after {@link #install}. Throws Unavailable in
+     * quarantine.
+     */
     public ReplicatedLog log() {
         return requireStore().replicatedLog;
     }
@@ -84,13 +94,19 @@ public final class LocalReplica implements AutoCloseable {
         return store == null ? Lsn.NONE : store.applier.appliedLsn();
     }
 
-    /** Returns the clock value of the largest order stamp ever applied, or 0. A hybrid clock must stay ahead of it. */
+    /**
+     * Returns the clock value of the largest order stamp ever applied, or 0. A hybrid clock must
+     * stay ahead of it.
+     */
     public long largestStamp() {
         Store store = storeIfOpen();
         return store == null ? 0 : store.applier.state().largestStamp();
     }
 
-    /** Returns why writes, to all collections or to some, have stopped until the next restart, or null. */
+    /**
+     * Returns why writes, to all collections or to some, have stopped until the next restart, or
+     * null.
+     */
     public @Nullable String writeFailure() {
         OpenedDirectory current = opened;
         Store store = current.store();
@@ -102,12 +118,14 @@ public final class LocalReplica implements AutoCloseable {
     /** Returns {@link Dataset#corruptCollections}, or an empty map in quarantine. */
     public SortedMap<CollectionName, String> corruptCollections() {
         Store store = storeIfOpen();
-        return store == null ? new TreeMap<>(Comparator.comparing(CollectionName::toString)) : store.dataset.corruptCollections();
+        return store == null
+                ? new TreeMap<>(Comparator.comparing(CollectionName::toString))
+                : store.dataset.corruptCollections();
     }
 
     /**
-     * Requests a full scrub. The future completes if all data is intact. It never completes if data is corrupt or the
-     * replica is closed.
+     * Requests a full scrub. The future completes if all data is intact. It never completes if data
+     * is corrupt or the replica is closed.
      */
     public CompletableFuture<Void> requestScrub() {
         return requireStore().scrubber.requestPass();
@@ -119,7 +137,10 @@ public final class LocalReplica implements AutoCloseable {
         if (store != null) store.wal.stopWaitingForDiskSpace();
     }
 
-    /** Returns why this replica was abandoned, or null. The state survives restarts until a snapshot is installed. */
+    /**
+     * Returns why this replica was abandoned, or null. The state survives restarts until a snapshot
+     * is installed.
+     */
     public @Nullable RebuildMarker abandonment() {
         return opened.rebuildMarker();
     }
@@ -127,42 +148,65 @@ public final class LocalReplica implements AutoCloseable {
     /** Returns the store. Throws Unavailable if there is a {@link #quarantineReason}. */
     public Store requireStore() {
         OpenedDirectory current = opened;
-        if (current.store() == null) throw new LynseException(new LynseError.Unavailable(String.valueOf(current.quarantine()), RETRY_AFTER));
+        if (current.store() == null) {
+            throw new LynseException(
+                    new LynseError.Unavailable(String.valueOf(current.quarantine()), RETRY_AFTER));
+        }
         return current.store();
     }
 
     /**
-     * Takes a checkpoint that another node copies while this one goes on. It is kept until it is closed, lapses by its age
-     * ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for want of space, or this engine is closed. Blocks, for as long as
-     * it takes to write what is not in files yet.
+     * Takes a checkpoint that another node copies while this one goes on. It is kept until it is
+     * closed, lapses by its age ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for
+     * want of space, or this engine is closed. Blocks, for as long as it takes to write what is not
+     * in files yet.
      *
      * @param receiverId whose copy it will be, for people
-     * @throws LynseException Unavailable: a collection is unavailable here, so that a copy would lack it, or there is no room
+     * @throws LynseException Unavailable: a collection is unavailable here, so that a copy would
+     *     lack it, or there is no room
      */
     public SnapshotLease leaseSnapshot(NodeId receiverId) {
         OpenedDirectory current = opened;
         RebuildMarker marker = current.rebuildMarker();
         Store store = current.store();
-        if (marker != null) throw snapshotUnavailable("its data is marked for rebuild: " + marker.reason());
+        if (marker != null) {
+            throw snapshotUnavailable("its data is marked for rebuild: " + marker.reason());
+        }
         if (store == null) throw snapshotUnavailable(String.valueOf(current.quarantine()));
         return store.snapshots.lease("node " + receiverId);
     }
 
     private static LynseException snapshotUnavailable(String reason) {
-        return new LynseException(new LynseError.Unavailable("this node cannot provide a snapshot: " + reason, RETRY_AFTER));
+        return new LynseException(
+                new LynseError.Unavailable(
+                        "this node cannot provide a snapshot: " + reason, RETRY_AFTER));
     }
 
     /**
-     * Returns a receiver that stages another member's snapshot. This node keeps using its current data in the meantime.
+     * Returns a receiver that stages another member's snapshot. This node keeps using its current
+     * data in the meantime.
      *
      * @throws LynseException Conflict if another snapshot is already being received
      */
     public synchronized SnapshotReceiver snapshotReceiver() {
         requireOpen();
-        if (snapshotReceiver != null) throw new LynseException(new LynseError.Conflict("another snapshot is already being received into " + opened.directory().path()));
+        if (snapshotReceiver != null) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "another snapshot is already being received into "
+                                    + opened.directory().path()));
+        }
         OpenedDirectory.OpenOptions options = opened.options();
-        LongSupplier availableBytes = () -> options.settings().space().freeBytes() - options.settings().effectiveWatermarks().hardFreeBytes();
-        snapshotReceiver = new SnapshotReceiver(opened.directory(), options.format(), availableBytes, this::onReceiverClosed);
+        LongSupplier availableBytes =
+                () ->
+                        options.settings().space().freeBytes()
+                                - options.settings().effectiveWatermarks().hardFreeBytes();
+        snapshotReceiver =
+                new SnapshotReceiver(
+                        opened.directory(),
+                        options.format(),
+                        availableBytes,
+                        this::onReceiverClosed);
         return snapshotReceiver;
     }
 
@@ -170,19 +214,27 @@ public final class LocalReplica implements AutoCloseable {
         snapshotReceiver = null;
     }
 
-    /** Durably marks this node's data for rebuild. The data is unchanged and is still served, and the log is no longer trimmed. */
+    /**
+     * Durably marks this node's data for rebuild. The data is unchanged and is still served, and
+     * the log is no longer trimmed.
+     */
     public synchronized void markForRebuild(RebuildMarker marker) {
         requireOpen();
         opened = opened.rebuildMarker(marker);
     }
 
     /**
-     * Replaces all of this node's data with a fetched and verified snapshot. The engine then continues as a shard group member, whatever it was before. The node id and membership are kept. After a crash, the node has either all old or all new data.
+     * Replaces all of this node's data with a fetched and verified snapshot. The engine then
+     * continues as a shard group member, whatever it was before. The node id and membership are
+     * kept. After a crash, the node has either all old or all new data.
      *
-     * <p>During the installation, all calls fail with Unavailable. Reads in progress either finish on the old data or fail with Unavailable. {@link #log} returns a new object afterwards, so listeners and followers must register again.
+     * <p>During the installation, all calls fail with Unavailable. Reads in progress either finish
+     * on the old data or fail with Unavailable. {@link #log} returns a new object afterwards, so
+     * listeners and followers must register again.
      *
      * @throws IllegalStateException if the snapshot has not been verified
-     * @throws java.io.UncheckedIOException on an I/O error. Before the commit point, nothing has changed. After it, the engine is quarantined until a restart completes the installation.
+     * @throws java.io.UncheckedIOException on an I/O error. Before the commit point, nothing has
+     *     changed. After it, the engine is quarantined until a restart completes the installation.
      */
     public synchronized void install(SnapshotReceiver fetched) {
         requireOpen();
@@ -190,7 +242,10 @@ public final class LocalReplica implements AutoCloseable {
         fetched.close();
         OpenedDirectory previous = opened;
         SnapshotReceiver.installer(previous.directory()).commit();
-        opened = previous.withoutStore("this node's data is being replaced with a snapshot from another member; if this persists, check the node's log and restart it");
+        opened =
+                previous.withoutStore(
+                        "this node's data is being replaced with a snapshot from another member; if"
+                                + " this persists, check the node's log and restart it");
         if (previous.store() != null) previous.store().closeWithoutCheckpoint();
         opened = opened.installAndReopen();
     }

@@ -4,16 +4,18 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
-import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.directory.RebuildMarker;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.SnapshotReceiver;
-import java.io.UncheckedIOException;
-import java.time.Instant;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.UncheckedIOException;
+import java.time.Instant;
 
 /**
  * A locked data directory with either its open store or the reason why it is quarantined.
@@ -22,12 +24,18 @@ import org.slf4j.LoggerFactory;
  * @param quarantine a human-readable reason if there is no store, and otherwise null
  * @param rebuildMarker the rebuild marker, or null if there is none
  */
-record OpenedDirectory(DataDirectory directory, OpenOptions options, @Nullable Store store, @Nullable String quarantine, @Nullable RebuildMarker rebuildMarker) {
+record OpenedDirectory(
+        DataDirectory directory,
+        OpenOptions options,
+        @Nullable Store store,
+        @Nullable String quarantine,
+        @Nullable RebuildMarker rebuildMarker) {
 
     private static final Logger log = LoggerFactory.getLogger(OpenedDirectory.class);
 
     /** The options for opening the directory, which are reused after its data is replaced. */
-    record OpenOptions(StorageSettings settings, DatasetFormat format, StorageResources resources) {}
+    record OpenOptions(
+            StorageSettings settings, DatasetFormat format, StorageResources resources) {}
 
     /** See {@link LocalReplica#open}. */
     static OpenedDirectory open(OpenOptions options) {
@@ -40,7 +48,8 @@ record OpenedDirectory(DataDirectory directory, OpenOptions options, @Nullable S
             return openStore(directory, options);
         } catch (RuntimeException failure) {
             closeQuietly(directory, failure);
-            throw failure instanceof DataDirectoryException || failure instanceof UncheckedIOException
+            throw failure instanceof DataDirectoryException
+                            || failure instanceof UncheckedIOException
                     ? new StorageOpenException(String.valueOf(failure.getMessage()), failure)
                     : failure;
         }
@@ -61,7 +70,10 @@ record OpenedDirectory(DataDirectory directory, OpenOptions options, @Nullable S
     OpenedDirectory rebuildMarker(RebuildMarker marker) {
         marker.write(directory);
         if (store != null) store.checkpoints.disableTrimming();
-        log.atWarn().addKeyValue("node", directory.nodeId()).addKeyValue("state", marker.state().text()).log("data marked for rebuild: {}", marker.reason());
+        log.atWarn()
+                .addKeyValue("node", directory.nodeId())
+                .addKeyValue("state", marker.state().text())
+                .log("data marked for rebuild: {}", marker.reason());
         return new OpenedDirectory(directory, options, store, quarantine, marker);
     }
 
@@ -76,10 +88,22 @@ record OpenedDirectory(DataDirectory directory, OpenOptions options, @Nullable S
         return openStore(directory, options);
     }
 
-    private static OpenedDirectory quarantined(DataDirectory directory, OpenOptions options, RuntimeException corruption, @Nullable RebuildMarker rebuildMarker) {
-        String reason = "this node's data is corrupt and has been quarantined: " + corruption.getMessage() + "; its files were left unchanged; restore "
-                + directory.path() + " from a backup, or start with an empty directory to rebuild the node";
-        log.atError().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId()).setCause(corruption).log("data is corrupt and has been quarantined");
+    private static OpenedDirectory quarantined(
+            DataDirectory directory,
+            OpenOptions options,
+            RuntimeException corruption,
+            @Nullable RebuildMarker rebuildMarker) {
+        String reason =
+                "this node's data is corrupt and has been quarantined: "
+                        + corruption.getMessage()
+                        + "; its files were left unchanged; restore "
+                        + directory.path()
+                        + " from a backup, or start with an empty directory to rebuild the node";
+        log.atError()
+                .addKeyValue("directory", directory.path())
+                .addKeyValue("node", directory.nodeId())
+                .setCause(corruption)
+                .log("data is corrupt and has been quarantined");
         return new OpenedDirectory(directory, options, null, reason, rebuildMarker);
     }
 

@@ -4,22 +4,25 @@ import io.lynse.storage.disk.DiskSpace;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of one store.
  *
- * @param directory          the data directory; it is created if it does not exist
- * @param log                segment and buffer sizes of the write-ahead log
- * @param retention          how long the log is kept for replicas and snapshots
- * @param queueBytesMax      payload bytes of entries that are accepted but not yet applied
- * @param queueWait          how long a write waits for space in that queue
- * @param checkpointInterval longest time between applying an entry and the checkpoint that covers it
+ * @param directory the data directory; it is created if it does not exist
+ * @param log segment and buffer sizes of the write-ahead log
+ * @param retention how long the log is kept for replicas and snapshots
+ * @param queueBytesMax payload bytes of entries that are accepted but not yet applied
+ * @param queueWait how long a write waits for space in that queue
+ * @param checkpointInterval longest time between applying an entry and the checkpoint that covers
+ *     it
  * @param checkpointLogBytes applied payload bytes that trigger a checkpoint
- * @param space              reports the free space of the disk
- * @param watermarks         free-space thresholds, or null to derive them from the size of the disk
+ * @param space reports the free space of the disk
+ * @param watermarks free-space thresholds, or null to derive them from the size of the disk
  */
 public record StorageSettings(
         Path directory,

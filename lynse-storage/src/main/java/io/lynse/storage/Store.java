@@ -35,14 +35,18 @@ import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.SnapshotSource;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open, intact replica: its log, its dataset, and the background work between them. Thread-safe. */
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An open, intact replica: its log, its dataset, and the background work between them. Thread-safe.
+ */
 public final class Store implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Store.class);
@@ -78,19 +82,45 @@ public final class Store implements AutoCloseable {
         this.dataset = dataset;
         this.applier = applier;
         this.commitTracker = commitTracker;
-        checkpoints = new Checkpoints(
-                catalogFile, new PinnedCheckpoint(pinnedFile, files, wal), files, wal, applier.memory(), applier::appliedLsn, this::captureState,
-                new Checkpoints.Limits(settings.checkpointInterval(), settings.checkpointLogBytes(), settings.retention()),
-                resources.newCheckpointTasks());
+        checkpoints =
+                new Checkpoints(
+                        catalogFile,
+                        new PinnedCheckpoint(pinnedFile, files, wal),
+                        files,
+                        wal,
+                        applier.memory(),
+                        applier::appliedLsn,
+                        this::captureState,
+                        new Checkpoints.Limits(
+                                settings.checkpointInterval(),
+                                settings.checkpointLogBytes(),
+                                settings.retention()),
+                        resources.newCheckpointTasks());
         snapshots = new SnapshotSource(directory, checkpoints, files, wal);
-        disk = new DiskGuard(settings.space(), settings.effectiveWatermarks(), checkpoints::freeDiskSpace, this::onSpaceAvailable, resources.newDiskCheckTasks());
+        disk =
+                new DiskGuard(
+                        settings.space(),
+                        settings.effectiveWatermarks(),
+                        checkpoints::freeDiskSpace,
+                        this::onSpaceAvailable,
+                        resources.newDiskCheckTasks());
         checkpoints.pauseWhile(disk::isExhausted);
         checkpoints.ignoreFollowersWhile(() -> disk.level() != DiskLevel.OK);
         var budget = new QueueBudget(settings.queueBytesMax());
         checksumWorker = new ChecksumWorker(dataset, resources.newChecksumTasks());
-        applyThread = new ApplyThread(applier, new EntryReader(wal, format), this::onApplied, budget, commitTracker);
-        pipeline = new WritePipeline(wal, applier, applyThread, files, budget, settings.queueWait(), disk);
-        replicatedLog = new ReplicatedLog(wal, pipeline, applyThread, commitTracker, applier, checksumWorker);
+        applyThread =
+                new ApplyThread(
+                        applier,
+                        new EntryReader(wal, format),
+                        this::onApplied,
+                        budget,
+                        commitTracker);
+        pipeline =
+                new WritePipeline(
+                        wal, applier, applyThread, files, budget, settings.queueWait(), disk);
+        replicatedLog =
+                new ReplicatedLog(
+                        wal, pipeline, applyThread, commitTracker, applier, checksumWorker);
         scrubber = new Scrubber(dataset::scrub, resources);
     }
 
@@ -110,22 +140,46 @@ public final class Store implements AutoCloseable {
             Path logFolder = directory.resolve(DirectoryLayout.LOG);
             var catalogFile = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format);
             var pinnedFile = new CatalogFile(directory.resolve(PinnedCheckpoint.FILE), format);
-            CopiedDirectory.restore(directory, format, logSettings, logFolder, directory.resolve(DirectoryLayout.COLLECTIONS), catalogFile, pinnedFile);
+            CopiedDirectory.restore(
+                    directory,
+                    format,
+                    logSettings,
+                    logFolder,
+                    directory.resolve(DirectoryLayout.COLLECTIONS),
+                    catalogFile,
+                    pinnedFile);
             pinnedFile.delete(); // before the files that it references are deleted
             CatalogFile.Content found = catalogFile.read();
             wal = WriteAheadLog.open(logFolder, logSettings, found.covered().next());
-            LogReplay.verifyLogCoversCatalog(wal, found.state()); // must precede deleting orphans: without the catalog, every collection looks orphaned
+            // Must precede deleting orphans: without the catalog, every collection looks orphaned.
+            LogReplay.verifyLogCoversCatalog(wal, found.state());
             dataset = format.open(directory, found.state().catalog(), found.flushedLsns());
             var applier = new Applier(dataset, found.applied());
             commitTracker = CommitTracker.open(directory, found.state().lsn(), wal.durableLsn());
             LogReplay.run(wal, format, applier, dataset.files(), commitTracker.committed());
-            var store = new Store(directory, options, wal, dataset, applier, commitTracker, catalogFile, pinnedFile);
+            var store =
+                    new Store(
+                            directory,
+                            options,
+                            wal,
+                            dataset,
+                            applier,
+                            commitTracker,
+                            catalogFile,
+                            pinnedFile);
             store.start(found.covered());
-            log.atInfo().addKeyValue("directory", directory.path()).addKeyValue("node", directory.nodeId())
-                    .addKeyValue("lsn", applier.appliedLsn()).addKeyValue("collections", dataset.catalog().storedCollections().size()).log("engine opened");
+            log.atInfo()
+                    .addKeyValue("directory", directory.path())
+                    .addKeyValue("node", directory.nodeId())
+                    .addKeyValue("lsn", applier.appliedLsn())
+                    .addKeyValue("collections", dataset.catalog().storedCollections().size())
+                    .log("engine opened");
             return store;
         } catch (RuntimeException failure) {
-            for (AutoCloseable opened : new @Nullable AutoCloseable[] {dataset, commitTracker, wal}) closeQuietly(opened, failure);
+            for (AutoCloseable opened :
+                    new @Nullable AutoCloseable[] {dataset, commitTracker, wal}) {
+                closeQuietly(opened, failure);
+            }
             throw failure;
         }
     }
@@ -136,7 +190,11 @@ public final class Store implements AutoCloseable {
         applyThread.start();
         checkpoints.start(checkpointed);
         disk.start();
-        dataset.start(new Dataset.Host(checkpoints::requestCheckpoint, disk::isExhausted, () -> !wal.lastLsn().equals(lastAtOpen)));
+        dataset.start(
+                new Dataset.Host(
+                        checkpoints::requestCheckpoint,
+                        disk::isExhausted,
+                        () -> !wal.lastLsn().equals(lastAtOpen)));
         scrubber.start();
     }
 
@@ -145,7 +203,10 @@ public final class Store implements AutoCloseable {
         return type.cast(dataset);
     }
 
-    /** Appends an entry on a node that belongs to no shard group. The future completes when the entry is applied. */
+    /**
+     * Appends an entry on a node that belongs to no shard group. The future completes when the
+     * entry is applied.
+     */
     public CompletableFuture<ApplyResult> submit(Epoch epoch, ParsedEntry entry) {
         return pipeline.submit(epoch, entry);
     }
@@ -155,7 +216,10 @@ public final class Store implements AutoCloseable {
         return pipeline.isKnownWriteId(id);
     }
 
-    /** Takes a checkpoint and pins it for a backup. Blocks. Returns the last LSN that the checkpoint covers. */
+    /**
+     * Takes a checkpoint and pins it for a backup. Blocks. Returns the last LSN that the checkpoint
+     * covers.
+     */
     public Lsn pinCheckpoint() {
         return checkpoints.pinned();
     }
@@ -202,10 +266,15 @@ public final class Store implements AutoCloseable {
         wal.stopWaitingForDiskSpace();
         pipeline.close();
         try {
-            if (checkpoint) checkpoints.finalCheckpoint(applier::image);
-            else checkpoints.unpin();
+            if (checkpoint) {
+                checkpoints.finalCheckpoint(applier::image);
+            } else {
+                checkpoints.unpin();
+            }
         } catch (RuntimeException failure) {
-            log.atWarn().setCause(failure).log("final checkpoint failed; the next start will replay the log");
+            log.atWarn()
+                    .setCause(failure)
+                    .log("final checkpoint failed; the next start will replay the log");
         }
         dataset.close();
         commitTracker.close();
@@ -223,15 +292,22 @@ public final class Store implements AutoCloseable {
         return captured.join();
     }
 
-    /** Reopens the collections that failed on a full disk now that space is available, and replays the entries they lack. */
+    /**
+     * Reopens the collections that failed on a full disk now that space is available, and replays
+     * the entries they lack.
+     */
     private void onSpaceAvailable() {
-        if (dataset.failedOnFullDisk()) checkpoints.runUnpinned(() -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
+        if (dataset.failedOnFullDisk()) {
+            checkpoints.runUnpinned(() -> applyThread.runBetweenEntries(this::reopenAfterDiskFull));
+        }
     }
 
     private void reopenAfterDiskFull() {
         Lsn onApplied = applier.appliedLsn();
-        // Do not start earlier: the duplicate markers of earlier entries may have been discarded, so duplicates would be applied twice.
-        dataset.reopenAfterDiskFull(onApplied, held -> LogReplay.catchUp(wal, format, applier, held.next(), onApplied));
+        // Do not start earlier: the duplicate markers of earlier entries may have been discarded,
+        // so duplicates would be applied twice.
+        dataset.reopenAfterDiskFull(
+                onApplied, held -> LogReplay.catchUp(wal, format, applier, held.next(), onApplied));
     }
 
     private static void closeQuietly(@Nullable AutoCloseable opened, Exception primaryFailure) {

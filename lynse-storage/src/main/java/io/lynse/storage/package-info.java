@@ -1,4 +1,7 @@
-/** Durable, replicable storage of one replica: opens the data directory and connects the log to a dataset. */
+/**
+ * Durable, replicable storage of one replica: opens the data directory and connects the log to a
+ * dataset.
+ */
 @NullMarked
 package io.lynse.storage;
 

@@ -1,8 +1,7 @@
 package io.lynse.bench.baseline;
 
 import io.lynse.model.Vectors;
-import java.io.IOException;
-import java.nio.file.Path;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
@@ -18,7 +17,14 @@ import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.store.MMapDirectory;
 
-/** A baseline that uses Lucene's unmodified exact search in its best case: a separate memory-mapped index with only vectors, in one segment, queried through the cheapest API. It computes inner products in float32. Thread-safe. */
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * A baseline that uses Lucene's unmodified exact search in its best case: a separate memory-mapped
+ * index with only vectors, in one segment, queried through the cheapest API. It computes inner
+ * products in float32. Thread-safe.
+ */
 public final class StockFlat implements AutoCloseable {
 
     private static final String FIELD = "vector";
@@ -45,7 +51,9 @@ public final class StockFlat implements AutoCloseable {
         try {
             try (var writer = new IndexWriter(directory, config())) {
                 var vector = new float[rows.dimension()];
-                var field = new KnnFloatVectorField(FIELD, vector, VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT);
+                var field =
+                        new KnnFloatVectorField(
+                                FIELD, vector, VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT);
                 var document = new Document();
                 document.add(field);
                 for (int row = 0; row < rows.count(); row++) {
@@ -65,7 +73,8 @@ public final class StockFlat implements AutoCloseable {
     /** Returns the numbers of the best rows, best first. */
     public int[] search(float[] query, int k) throws IOException {
         var collector = new TopKnnCollector(k, Integer.MAX_VALUE);
-        segment.searchNearestVectors(FIELD, query, collector, AcceptDocs.fromLiveDocs(null, segment.maxDoc()));
+        segment.searchNearestVectors(
+                FIELD, query, collector, AcceptDocs.fromLiveDocs(null, segment.maxDoc()));
         ScoreDoc[] found = collector.topDocs().scoreDocs;
         var rows = new int[found.length];
         for (int i = 0; i < rows.length; i++) rows[i] = found[i].doc;
@@ -80,14 +89,23 @@ public final class StockFlat implements AutoCloseable {
     }
 
     private static IndexWriterConfig config() {
-        var flat = new Lucene99HnswVectorsFormat(
-                Lucene99HnswVectorsFormat.DEFAULT_MAX_CONN, Lucene99HnswVectorsFormat.DEFAULT_BEAM_WIDTH, 1, null, NO_GRAPH);
-        var codec = new Lucene104Codec() {
-            @Override
-            public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
-                return flat;
-            }
-        };
-        return new IndexWriterConfig().setCodec(codec).setUseCompoundFile(false).setRAMBufferSizeMB(BUFFER_MIB);
+        var flat =
+                new Lucene99HnswVectorsFormat(
+                        Lucene99HnswVectorsFormat.DEFAULT_MAX_CONN,
+                        Lucene99HnswVectorsFormat.DEFAULT_BEAM_WIDTH,
+                        1,
+                        null,
+                        NO_GRAPH);
+        var codec =
+                new Lucene104Codec() {
+                    @Override
+                    public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
+                        return flat;
+                    }
+                };
+        return new IndexWriterConfig()
+                .setCodec(codec)
+                .setUseCompoundFile(false)
+                .setRAMBufferSizeMB(BUFFER_MIB);
     }
 }

@@ -20,7 +20,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Measures the server's CPU time per request, from a separate process. The load is a closed loop over keep-alive connections. The request kinds alternate, so that all are exposed to the same noise. The result is the server's user and system time in a round, divided by the number of completed requests. */
+/**
+ * Measures the server's CPU time per request, from a separate process. The load is a closed loop
+ * over keep-alive connections. The request kinds alternate, so that all are exposed to the same
+ * noise. The result is the server's user and system time in a round, divided by the number of
+ * completed requests.
+ */
 public final class HttpCostLoad {
 
     private static final int DIMENSION = 384;
@@ -35,7 +40,8 @@ public final class HttpCostLoad {
     /**
      * Runs the benchmark.
      *
-     * @param args port, server process id, connections, warm-up requests per kind, rounds, seconds per round
+     * @param args port, server process id, connections, warm-up requests per kind, rounds, seconds
+     *     per round
      */
     public static void main(String[] args) throws Exception {
         int port = Integer.parseInt(args[0]);
@@ -46,19 +52,46 @@ public final class HttpCostLoad {
         double seconds = Double.parseDouble(args[5]);
         Map<String, List<byte[]>> kinds = kinds();
         for (int done = 0; done < warmUp; done += 5_000) {
-            for (List<byte[]> requests : kinds.values()) run(server, port, connections, requests, requests.size() < BODIES ? 1 : 60, Math.min(5_000, warmUp));
+            for (List<byte[]> requests : kinds.values()) {
+                run(
+                        server,
+                        port,
+                        connections,
+                        requests,
+                        requests.size() < BODIES ? 1 : 60,
+                        Math.min(5_000, warmUp));
+            }
         }
         Map<String, List<Round>> results = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            kinds.forEach((kind, requests) -> results.computeIfAbsent(kind, _ -> new ArrayList<>()).add(run(server, port, connections, requests, seconds, Integer.MAX_VALUE)));
+            kinds.forEach(
+                    (kind, requests) ->
+                            results.computeIfAbsent(kind, _ -> new ArrayList<>())
+                                    .add(
+                                            run(
+                                                    server,
+                                                    port,
+                                                    connections,
+                                                    requests,
+                                                    seconds,
+                                                    Integer.MAX_VALUE)));
         }
         System.out.printf("%d connections, %d rounds of %s s%n", connections, rounds, seconds);
-        results.forEach((kind, all) -> {
-            double[] micros = all.stream().mapToDouble(Round::micros).sorted().toArray();
-            double[] rates = all.stream().mapToDouble(Round::perSecond).sorted().toArray();
-            System.out.printf(Locale.ROOT, "%-28s CPU us per request: median %.1f (lowest %.1f, lower quartile %.1f, highest %.1f), requests/s %.0f%n", kind,
-                    micros[micros.length / 2], micros[0], micros[micros.length / 4], micros[micros.length - 1], rates[rates.length / 2]);
-        });
+        results.forEach(
+                (kind, all) -> {
+                    double[] micros = all.stream().mapToDouble(Round::micros).sorted().toArray();
+                    double[] rates = all.stream().mapToDouble(Round::perSecond).sorted().toArray();
+                    System.out.printf(
+                            Locale.ROOT,
+                            "%-28s CPU us per request: median %.1f (lowest %.1f, lower quartile"
+                                    + " %.1f, highest %.1f), requests/s %.0f%n",
+                            kind,
+                            micros[micros.length / 2],
+                            micros[0],
+                            micros[micros.length / 4],
+                            micros[micros.length - 1],
+                            rates[rates.length / 2]);
+                });
     }
 
     private static Map<String, List<byte[]>> kinds() throws IOException {
@@ -66,34 +99,80 @@ public final class HttpCostLoad {
         var random = new Random(5);
         for (int i = 0; i < BODIES; i++) {
             float[] vector = unitVector(random);
-            ByteBuffer raw = ByteBuffer.allocate(DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer raw =
+                    ByteBuffer.allocate(DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
             raw.asFloatBuffer().put(vector);
-            add(kinds, "search JSON, 6 decimals", "/search", "application/json", json(vector, false));
+            add(
+                    kinds,
+                    "search JSON, 6 decimals",
+                    "/search",
+                    "application/json",
+                    json(vector, false));
             add(kinds, "search JSON, 17 digits", "/search", "application/json", json(vector, true));
-            add(kinds, "search binary", "/search_binary?" + NAMES + "&dim=384&k=10&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float32",
-                    "application/octet-stream", raw.array());
+            add(
+                    kinds,
+                    "search binary",
+                    "/search_binary?"
+                            + NAMES
+                            + "&dim=384&k=10&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float32",
+                    "application/octet-stream",
+                    raw.array());
         }
         for (int i = 0; i < BODIES / ROWS; i++) {
-            var json = new StringBuilder("{\"database_name\":\"bench_db\",\"collection_name\":\"debian\",\"ids\":[");
-            ByteBuffer raw = ByteBuffer.allocate(ROWS * DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-            for (int row = 0; row < ROWS; row++) json.append(row == 0 ? "" : ",").append(i * ROWS + row);
+            var json =
+                    new StringBuilder(
+                            "{\"database_name\":\"bench_db\",\"collection_name\":\"debian\",\"ids\":[");
+            ByteBuffer raw =
+                    ByteBuffer.allocate(ROWS * DIMENSION * Float.BYTES)
+                            .order(ByteOrder.LITTLE_ENDIAN);
+            for (int row = 0; row < ROWS; row++) {
+                json.append(row == 0 ? "" : ",").append(i * ROWS + row);
+            }
             json.append("],\"vectors\":[");
             for (int row = 0; row < ROWS; row++) {
                 float[] vector = unitVector(random);
                 for (float element : vector) raw.putFloat(element);
                 json.append(row == 0 ? "[" : ",[").append(numbers(vector, true)).append(']');
             }
-            add(kinds, "add JSON, " + ROWS + " rows", "/add", "application/json", json.append("]}").toString().getBytes(StandardCharsets.US_ASCII));
-            add(kinds, "add binary, " + ROWS + " rows", "/add_records_binary?" + NAMES + "&dim=384&n_vectors=" + ROWS + "&vector_encoding=float32&ids_encoding=range&ids_start="
-                    + i * ROWS, "application/octet-stream", raw.array());
+            add(
+                    kinds,
+                    "add JSON, " + ROWS + " rows",
+                    "/add",
+                    "application/json",
+                    json.append("]}").toString().getBytes(StandardCharsets.US_ASCII));
+            add(
+                    kinds,
+                    "add binary, " + ROWS + " rows",
+                    "/add_records_binary?"
+                            + NAMES
+                            + "&dim=384&n_vectors="
+                            + ROWS
+                            + "&vector_encoding=float32&ids_encoding=range&ids_start="
+                            + i * ROWS,
+                    "application/octet-stream",
+                    raw.array());
         }
         return kinds;
     }
 
-    private static void add(Map<String, List<byte[]>> kinds, String kind, String path, String type, byte[] body) throws IOException {
+    private static void add(
+            Map<String, List<byte[]>> kinds, String kind, String path, String type, byte[] body)
+            throws IOException {
         var request = new ByteArrayOutputStream();
-        request.write(("POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: ureq/2.12.1\r\nAccept: */*\r\naccept-encoding: gzip\r\nContent-Type: " + type
-                + "\r\nContent-Length: " + body.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+        request.write(
+                ("POST "
+                                + path
+                                + " HTTP/1.1\r\n"
+                                + "Host: 127.0.0.1\r\n"
+                                + "User-Agent: ureq/2.12.1\r\n"
+                                + "Accept: */*\r\n"
+                                + "accept-encoding: gzip\r\n"
+                                + "Content-Type: "
+                                + type
+                                + "\r\nContent-Length: "
+                                + body.length
+                                + "\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII));
         request.write(body);
         kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(request.toByteArray());
     }
@@ -116,15 +195,30 @@ public final class HttpCostLoad {
      */
     private static String numbers(float[] vector, boolean exact) {
         var out = new StringBuilder();
-        for (int i = 0; i < vector.length; i++) out.append(i == 0 ? "" : ",").append(exact ? Double.toString(vector[i]) : String.format(Locale.ROOT, "%.6f", vector[i]));
+        for (int i = 0; i < vector.length; i++) {
+            out.append(i == 0 ? "" : ",")
+                    .append(
+                            exact
+                                    ? Double.toString(vector[i])
+                                    : String.format(Locale.ROOT, "%.6f", vector[i]));
+        }
         return out.toString();
     }
 
     private static byte[] json(float[] vector, boolean exact) {
-        return ("{\"database_name\":\"bench_db\",\"collection_name\":\"debian\",\"vector\":[" + numbers(vector, exact) + "],\"k\":10}").getBytes(StandardCharsets.US_ASCII);
+        return ("{\"database_name\":\"bench_db\",\"collection_name\":\"debian\",\"vector\":["
+                        + numbers(vector, exact)
+                        + "],\"k\":10}")
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static Round run(ProcessHandle server, int port, int connections, List<byte[]> requests, double seconds, int atMost) {
+    private static Round run(
+            ProcessHandle server,
+            int port,
+            int connections,
+            List<byte[]> requests,
+            double seconds,
+            int atMost) {
         Duration before = cpu(server);
         long start = System.nanoTime();
         long until = start + (long) (seconds * 1e9);
@@ -140,14 +234,16 @@ public final class HttpCostLoad {
             throw new IllegalStateException("The load generator failed", failed);
         }
         double elapsed = (System.nanoTime() - start) / 1e9;
-        return new Round(cpu(server).minus(before).toNanos() / 1e3 / completed, completed / elapsed);
+        return new Round(
+                cpu(server).minus(before).toNanos() / 1e3 / completed, completed / elapsed);
     }
 
     private static Duration cpu(ProcessHandle process) {
         return process.info().totalCpuDuration().orElseThrow();
     }
 
-    private static long client(int port, List<byte[]> requests, int offset, long until, int atMost) throws IOException {
+    private static long client(int port, List<byte[]> requests, int offset, long until, int atMost)
+            throws IOException {
         long completed = 0;
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setTcpNoDelay(true);
@@ -165,14 +261,19 @@ public final class HttpCostLoad {
 
     private static void skipResponse(InputStream in, byte[] head) throws IOException {
         int length = 0;
-        while (length < 4 || head[length - 1] != '\n' || head[length - 2] != '\r' || head[length - 3] != '\n') {
+        while (length < 4
+                || head[length - 1] != '\n'
+                || head[length - 2] != '\r'
+                || head[length - 3] != '\n') {
             int next = in.read();
             if (next < 0) throw new IOException("The server closed the connection");
             head[length++] = (byte) next;
         }
         String text = new String(head, 0, length, StandardCharsets.US_ASCII);
         if (!text.startsWith("HTTP/1.1 200")) throw new IOException(text);
-        int at = text.toLowerCase(Locale.ROOT).indexOf("content-length: ") + "content-length: ".length();
+        int at =
+                text.toLowerCase(Locale.ROOT).indexOf("content-length: ")
+                        + "content-length: ".length();
         in.skipNBytes(Long.parseLong(text, at, text.indexOf('\r', at), 10));
     }
 }

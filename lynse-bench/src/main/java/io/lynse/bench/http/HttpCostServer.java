@@ -6,27 +6,32 @@ import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.backend.SearchOperations.BatchSearchResult;
 import io.lynse.http.backend.SearchOperations.SearchResult;
-import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
+
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Random;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 
-/** Runs the HTTP API over a stub service, so that only the HTTP cost remains. Every search returns ten fixed hits, and every write returns its ids. */
+/**
+ * Runs the HTTP API over a stub service, so that only the HTTP cost remains. Every search returns
+ * ten fixed hits, and every write returns its ids.
+ */
 public final class HttpCostServer {
 
     private HttpCostServer() {}
@@ -44,16 +49,23 @@ public final class HttpCostServer {
         Backend backend() {
             Hits hits = tenHits();
             var result = new SearchResult(hits, false);
-            InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
-                case "search" -> result;
-                case "batchSearch" -> new BatchSearchResult(Collections.nCopies(((Vectors) args[1]).count(), hits), false);
-                case "write" -> idsOf((RowBatch) args[1]);
-                case "listDatabases", "listCollections" -> java.util.List.of();
-                case "toString" -> "nothing";
-                case "hashCode" -> System.identityHashCode(proxy);
-                case "equals" -> proxy == args[0];
-                default -> throw new UnsupportedOperationException(method.getName());
-            };
+            InvocationHandler handler =
+                    (proxy, method, args) ->
+                            switch (method.getName()) {
+                                case "search" -> result;
+                                case "batchSearch" ->
+                                        new BatchSearchResult(
+                                                Collections.nCopies(
+                                                        ((Vectors) args[1]).count(), hits),
+                                                false);
+                                case "write" -> idsOf((RowBatch) args[1]);
+                                case "listDatabases", "listCollections" -> java.util.List.of();
+                                case "toString" -> "nothing";
+                                case "hashCode" -> System.identityHashCode(proxy);
+                                case "equals" -> proxy == args[0];
+                                default ->
+                                        throw new UnsupportedOperationException(method.getName());
+                            };
             return new Backend(
                     proxy(CatalogOperations.class, handler),
                     proxy(WriteOperations.class, handler),
@@ -63,7 +75,8 @@ public final class HttpCostServer {
         }
 
         private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+            return type.cast(
+                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
 
         private static Ids idsOf(RowBatch batch) {
@@ -74,7 +87,9 @@ public final class HttpCostServer {
             var random = new Random(1);
             long[] ids = random.longs(10, 0, 61_436).toArray();
             float[] scores = new float[10];
-            for (int i = 0; i < scores.length; i++) scores[i] = 0.9f - 0.03f * random.nextFloat() * (i + 1);
+            for (int i = 0; i < scores.length; i++) {
+                scores[i] = 0.9f - 0.03f * random.nextFloat() * (i + 1);
+            }
             return new Hits(Ids.of(ids), scores, FieldBlock.NONE);
         }
     }
@@ -85,7 +100,16 @@ public final class HttpCostServer {
      * @param args the port
      */
     public static void main(String[] args) {
-        HttpApi.application(App.class, Map.of("server.address", "127.0.0.1", "server.port", args[0], "logging.level.root", "warn")).run();
+        HttpApi.application(
+                        App.class,
+                        Map.of(
+                                "server.address",
+                                "127.0.0.1",
+                                "server.port",
+                                args[0],
+                                "logging.level.root",
+                                "warn"))
+                .run();
         System.out.println("ready " + ProcessHandle.current().pid());
     }
 }

@@ -15,7 +15,8 @@ class MemoryReadTest {
         try (var memory = new MemoryRead(bytes)) {
             assertThat(memory.bytes()).isGreaterThanOrEqualTo(bytes);
             for (int threads = 1; threads <= 3; threads++) {
-                assertThat(memory.passes(2, threads)).isEqualTo(2 * memory.bytes() / Long.BYTES * ONES);
+                assertThat(memory.passes(2, threads))
+                        .isEqualTo(2 * memory.bytes() / Long.BYTES * ONES);
             }
             assertThat(memory.pass()).isEqualTo(memory.bytes() / Long.BYTES * ONES);
         }

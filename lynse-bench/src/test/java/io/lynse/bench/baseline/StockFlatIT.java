@@ -3,9 +3,11 @@ package io.lynse.bench.baseline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.Vectors;
-import java.nio.file.Path;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
 
 class StockFlatIT {
 

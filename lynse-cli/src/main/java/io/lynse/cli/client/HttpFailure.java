@@ -15,7 +15,10 @@ public final class HttpFailure extends RuntimeException {
         return status == 429 || status == 503;
     }
 
-    /** Returns whether the failure is temporary or the outcome is unknown. An idempotent request can be retried in both cases. */
+    /**
+     * Returns whether the failure is temporary or the outcome is unknown. An idempotent request can
+     * be retried in both cases.
+     */
     public boolean isRetryableIfIdempotent() {
         return isTemporary() || status == 504;
     }

@@ -1,5 +1,11 @@
 package io.lynse.cli.client;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -19,15 +25,13 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent call uses its own keep-alive connection.
+ * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent
+ * call uses its own keep-alive connection.
  *
- * <p>Calls throw {@link HttpFailure} if the status is not 200, and {@link LynseUnreachable} if no response arrives.
+ * <p>Calls throw {@link HttpFailure} if the status is not 200, and {@link LynseUnreachable} if no
+ * response arrives.
  */
 public final class LynseClient implements AutoCloseable {
 
@@ -52,14 +56,17 @@ public final class LynseClient implements AutoCloseable {
         this.apiKey = apiKey;
         this.timeout = timeout;
         // The services use HTTP/1.1, so an HTTP/2 upgrade attempt would only add overhead.
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(timeout)
-                .executor(Executors.newVirtualThreadPerTaskExecutor())
-                .build();
+        this.http =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(timeout)
+                        .executor(Executors.newVirtualThreadPerTaskExecutor())
+                        .build();
     }
 
-    /** Returns whether the service reports that it is ready. Returns false if it does not respond. */
+    /**
+     * Returns whether the service reports that it is ready. Returns false if it does not respond.
+     */
     public boolean isReady() {
         try {
             exchange(request("/readyz").GET().build());
@@ -85,7 +92,11 @@ public final class LynseClient implements AutoCloseable {
     }
 
     public List<String> databases() {
-        return params(exchange(request("/list_databases").GET().build())).path("databases").valueStream().map(JsonNode::stringValue).toList();
+        return params(exchange(request("/list_databases").GET().build()))
+                .path("databases")
+                .valueStream()
+                .map(JsonNode::stringValue)
+                .toList();
     }
 
     /** Runs an operator command and returns the coordinator's response as JSON. */
@@ -95,7 +106,10 @@ public final class LynseClient implements AutoCloseable {
 
     /** Creates a database, dropping any existing database of that name. */
     public void createDatabase(String database) {
-        callWithRetry("/create_database", Map.of("database_name", database, "drop_if_exists", true), HttpFailure::isRetryableIfIdempotent);
+        callWithRetry(
+                "/create_database",
+                Map.of("database_name", database, "drop_if_exists", true),
+                HttpFailure::isRetryableIfIdempotent);
     }
 
     /** Opens a collection, or creates it for vectors of this dimension. */
@@ -115,30 +129,61 @@ public final class LynseClient implements AutoCloseable {
      * @param vectors half floats, little-endian, in row-major order
      * @param fields an LDBF1 payload with one record per row
      */
-    public void addHalfFloats(Target target, int dim, long firstId, int rows, byte[] vectors, ByteBuffer fields) {
-        String path = "/add_binary_ids?" + query(target, dim)
-                + "&n_vectors=" + rows + "&vector_encoding=float16&ids_encoding=range&ids_start=" + firstId + "&return_ids=false";
-        // The JDK client accepts a body in parts only as a list of arrays. One copy here is cheaper.
-        byte[] body = ByteBuffer.allocate(vectors.length + fields.remaining()).put(vectors).put(fields).array();
+    public void addHalfFloats(
+            Target target, int dim, long firstId, int rows, byte[] vectors, ByteBuffer fields) {
+        String path =
+                "/add_binary_ids?"
+                        + query(target, dim)
+                        + "&n_vectors="
+                        + rows
+                        + "&vector_encoding=float16&ids_encoding=range&ids_start="
+                        + firstId
+                        + "&return_ids=false";
+        // The JDK client accepts a body in parts only as a list of arrays. One copy here is
+        // cheaper.
+        byte[] body =
+                ByteBuffer.allocate(vectors.length + fields.remaining())
+                        .put(vectors)
+                        .put(fields)
+                        .array();
         exchange(binary(path, body));
     }
 
-    /** Returns the ids of up to {@code k} nearest rows, best first. The vector is little-endian half floats. */
+    /**
+     * Returns the ids of up to {@code k} nearest rows, best first. The vector is little-endian half
+     * floats.
+     */
     public long[] searchIds(Target target, int dim, byte[] vector, int k) {
-        byte[] block = exchange(binary("/search_binary?" + query(target, dim) + "&k=" + k
-                + "&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float16", vector));
+        byte[] block =
+                exchange(
+                        binary(
+                                "/search_binary?"
+                                        + query(target, dim)
+                                        + "&k="
+                                        + k
+                                        + "&return_fields=false&nprobe=10&approx=false&eps=0.0001&vector_encoding=float16",
+                                vector));
         return SearchBlock.ids(block);
     }
 
     /** Searches through the JSON route and returns up to {@code k} rows, best first. */
     public List<SearchHit> search(Target target, float[] vector, int k) {
-        JsonNode items = params(exchange(json("/search", searchBody(target, vector, k)))).path("items");
+        JsonNode items =
+                params(exchange(json("/search", searchBody(target, vector, k)))).path("items");
         var found = new ArrayList<SearchHit>();
         for (int i = 0; i < items.path("ids").size(); i++) {
-            Map<String, String> texts = items.path("fields").path(i).properties().stream()
-                    .filter(field -> field.getValue().isString())
-                    .collect(Collectors.toMap(Map.Entry::getKey, field -> field.getValue().stringValue()));
-            found.add(new SearchHit(items.path("ids").path(i).longValue(), items.path("scores").path(i).doubleValue(), texts));
+            Map<String, String> texts =
+                    items.path("fields").path(i).properties().stream()
+                            .filter(field -> field.getValue().isString())
+                            .collect(
+                                    Collectors.toMap(
+                                            Map.Entry::getKey,
+                                            field -> field.getValue().stringValue()));
+            found.add(
+                    new SearchHit(
+                            items.path("ids").path(i).longValue(),
+                            items.path("scores").path(i).doubleValue(),
+                            texts));
         }
         return found;
     }
@@ -165,7 +210,12 @@ public final class LynseClient implements AutoCloseable {
     }
 
     private static String query(Target target, int dim) {
-        return "database_name=" + encode(target.database()) + "&collection_name=" + encode(target.collection()) + "&dim=" + dim;
+        return "database_name="
+                + encode(target.database())
+                + "&collection_name="
+                + encode(target.collection())
+                + "&dim="
+                + dim;
     }
 
     private static String encode(String text) {
@@ -173,11 +223,17 @@ public final class LynseClient implements AutoCloseable {
     }
 
     private HttpRequest json(String path, String body) {
-        return request(path).header("Content-Type", JSON_TYPE).POST(BodyPublishers.ofString(body)).build();
+        return request(path)
+                .header("Content-Type", JSON_TYPE)
+                .POST(BodyPublishers.ofString(body))
+                .build();
     }
 
     private HttpRequest binary(String path, byte[] body) {
-        return request(path).header("Content-Type", BINARY_TYPE).POST(BodyPublishers.ofByteArray(body)).build();
+        return request(path)
+                .header("Content-Type", BINARY_TYPE)
+                .POST(BodyPublishers.ofByteArray(body))
+                .build();
     }
 
     private HttpRequest.Builder request(String path) {
@@ -196,7 +252,8 @@ public final class LynseClient implements AutoCloseable {
             throw new LynseUnreachable(base, interrupted);
         }
         if (response.statusCode() != 200) {
-            throw new HttpFailure(request.uri().getPath(), response.statusCode(), errorText(response.body()));
+            throw new HttpFailure(
+                    request.uri().getPath(), response.statusCode(), errorText(response.body()));
         }
         return response.body();
     }

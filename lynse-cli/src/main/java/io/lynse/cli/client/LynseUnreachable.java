@@ -6,6 +6,14 @@ import java.net.URI;
 public final class LynseUnreachable extends RuntimeException {
 
     LynseUnreachable(URI uri, Throwable cause) {
-        super("no response from " + uri + " (" + (cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()) + ")", cause);
+        super(
+                "no response from "
+                        + uri
+                        + " ("
+                        + (cause.getMessage() == null
+                                ? cause.getClass().getSimpleName()
+                                : cause.getMessage())
+                        + ")",
+                cause);
     }
 }

@@ -15,7 +15,8 @@ public final class Retry {
      * Runs a call, and repeats it while it fails with a retryable error.
      *
      * @param retryable selects the failures to retry
-     * @throws HttpFailure the first failure that is not retryable, or the last failure when the timeout expires
+     * @throws HttpFailure the first failure that is not retryable, or the last failure when the
+     *     timeout expires
      */
     public static void run(Predicate<HttpFailure> retryable, Runnable call) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -1,15 +1,17 @@
 package io.lynse.cli.cluster;
 
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Describes a small cluster on one machine: a coordinator and two shard groups, each with a primary and a replica. This record starts no process and writes no file.
+ * Describes a small cluster on one machine: a coordinator and two shard groups, each with a primary
+ * and a replica. This record starts no process and writes no file.
  *
  * @param firstPort HTTP port of the coordinator; the four shard nodes use the following ports
  * @param directory the directory for data, configuration and logs
@@ -43,15 +45,33 @@ public record ClusterPlan(int firstPort, Path directory) {
      */
     public static void checkFirstPort(int firstPort) {
         if (firstPort < 1 || firstPort + NODES - 1 > PORT_MAX) {
-            throw new IllegalArgumentException("the first port must be between 1 and " + (PORT_MAX - NODES + 1) + ", got " + firstPort);
+            throw new IllegalArgumentException(
+                    "the first port must be between 1 and "
+                            + (PORT_MAX - NODES + 1)
+                            + ", got "
+                            + firstPort);
         }
     }
 
     /** Returns all nodes, with the coordinator first. */
     public List<Node> nodes() {
         var nodes = new ArrayList<Node>();
-        nodes.add(new Node("coordinator", firstPort, List.of("serve", "--role", "coordinator", "--host", HOST, "--port", String.valueOf(firstPort),
-                "--cluster-config", configFile().toString(), "--cluster-state", directory.resolve("cluster_state.cache.json").toString())));
+        nodes.add(
+                new Node(
+                        "coordinator",
+                        firstPort,
+                        List.of(
+                                "serve",
+                                "--role",
+                                "coordinator",
+                                "--host",
+                                HOST,
+                                "--port",
+                                String.valueOf(firstPort),
+                                "--cluster-config",
+                                configFile().toString(),
+                                "--cluster-state",
+                                directory.resolve("cluster_state.cache.json").toString())));
         for (int group = 0; group < GROUPS; group++) {
             nodes.add(shard("sg" + group + "-primary", primaryPort(group)));
             nodes.add(shard("sg" + group + "-replica", primaryPort(group) + 1));
@@ -85,13 +105,29 @@ public record ClusterPlan(int firstPort, Path directory) {
         config.put("bucket_count", 4096);
         config.put("write_mirror_replicas", true);
         config.put("shard_groups", groups);
-        // A cluster of this size has one metadata owner by default, and cannot fail over without it. The demo must survive the loss of any node.
-        config.put("metadata_owners", List.of(uri(primaryPort(0)), uri(primaryPort(0) + 1), uri(primaryPort(1))));
-        return JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValueAsString(config);
+        // A cluster of this size has one metadata owner by default, and cannot fail over without
+        // it. The demo must survive the loss of any node.
+        config.put(
+                "metadata_owners",
+                List.of(uri(primaryPort(0)), uri(primaryPort(0) + 1), uri(primaryPort(1))));
+        return JsonMapper.builder()
+                .enable(SerializationFeature.INDENT_OUTPUT)
+                .build()
+                .writeValueAsString(config);
     }
 
     private Node shard(String name, int port) {
-        return new Node(name, port, List.of("serve", "--host", HOST, "--port", String.valueOf(port), "--data-dir", directory.resolve(name).toString()));
+        return new Node(
+                name,
+                port,
+                List.of(
+                        "serve",
+                        "--host",
+                        HOST,
+                        "--port",
+                        String.valueOf(port),
+                        "--data-dir",
+                        directory.resolve(name).toString()));
     }
 
     private int primaryPort(int group) {

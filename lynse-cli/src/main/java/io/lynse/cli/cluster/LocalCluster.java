@@ -1,6 +1,7 @@
 package io.lynse.cli.cluster;
 
 import io.lynse.cli.CommandFailedException;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,12 +22,14 @@ import java.util.stream.Stream;
 /**
  * Runs a {@link ClusterPlan}, with each node as a separate process started by {@code bin/lynse}.
  *
- * <p>{@link #close} stops the nodes and deletes their directory. If this process is killed, a {@link Watchdog} does that instead.
+ * <p>{@link #close} stops the nodes and deletes their directory. If this process is killed, a
+ * {@link Watchdog} does that instead.
  */
 public final class LocalCluster implements AutoCloseable {
 
     private static final int TAIL_LINES = 25;
     private static final long STOP_SECONDS_MAX = 10;
+
     /** Overrides the launcher's memory sizing, which assumes one node per machine. */
     private static final String MEMORY_OPTIONS = "-Xmx512m -XX:MaxDirectMemorySize=2g";
 
@@ -58,7 +61,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts all nodes without waiting for them to become ready. On failure, cleans up as {@link #close} does.
+     * Starts all nodes without waiting for them to become ready. On failure, cleans up as {@link
+     * #close} does.
      *
      * @param launcher the path of {@code bin/lynse}
      * @throws CommandFailedException if a port is in use
@@ -82,7 +86,11 @@ public final class LocalCluster implements AutoCloseable {
         command.add(launcher.toString());
         command.addAll(node.arguments());
         Path log = plan.logFile(node);
-        var builder = new ProcessBuilder(command).directory(plan.directory().toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+        var builder =
+                new ProcessBuilder(command)
+                        .directory(plan.directory().toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile());
         prepareEnvironment(builder.environment());
         Process process = builder.start();
         process.getOutputStream().close();
@@ -90,16 +98,27 @@ public final class LocalCluster implements AutoCloseable {
         running.add(new Running(node, process));
     }
 
-    // Settings for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT and so on) must not affect these nodes.
+    // Settings for the user's own nodes (LYNSE_PORT, LYNSE_API_KEY, PORT and so on) must not affect
+    // these nodes.
     private static void prepareEnvironment(Map<String, String> environment) {
-        environment.keySet().removeIf(name -> name.equals("PORT") || (name.startsWith("LYNSE_") && !name.equals("LYNSE_JAVA_OPTS")));
-        environment.merge("LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
+        environment
+                .keySet()
+                .removeIf(
+                        name ->
+                                name.equals("PORT")
+                                        || (name.startsWith("LYNSE_")
+                                                && !name.equals("LYNSE_JAVA_OPTS")));
+        environment.merge(
+                "LYNSE_JAVA_OPTS", MEMORY_OPTIONS, (user, defaults) -> defaults + " " + user);
         environment.put("JAVA_HOME", System.getProperty("java.home"));
     }
 
     /** Returns the first node that has exited, if any. */
     public synchronized Optional<NodeExit> firstExit() {
-        return running.stream().filter(node -> !node.process().isAlive()).findFirst().map(this::describe);
+        return running.stream()
+                .filter(node -> !node.process().isAlive())
+                .findFirst()
+                .map(this::describe);
     }
 
     /** Calls the listener asynchronously, once for each node that exits or has already exited. */
@@ -116,17 +135,31 @@ public final class LocalCluster implements AutoCloseable {
 
     private NodeExit describe(Running node) {
         int exitCode = node.process().exitValue();
-        return new NodeExit(node.node().name(), exitCode, describe(node.node(), "exited (exit code " + exitCode + ")"));
+        return new NodeExit(
+                node.node().name(),
+                exitCode,
+                describe(node.node(), "exited (exit code " + exitCode + ")"));
     }
 
     /** Returns a message with the node's name, the given event and the end of its log. */
     public String describe(ClusterPlan.Node node, String event) {
         return LogTail.of(plan.logFile(node), TAIL_LINES).stream()
                 .map("  "::concat)
-                .collect(Collectors.joining(System.lineSeparator(), node.name() + " " + event + ". Last lines of its log:" + System.lineSeparator(), ""));
+                .collect(
+                        Collectors.joining(
+                                System.lineSeparator(),
+                                node.name()
+                                        + " "
+                                        + event
+                                        + ". Last lines of its log:"
+                                        + System.lineSeparator(),
+                                ""));
     }
 
-    /** Stops every node (SIGTERM, then SIGKILL after ten seconds) and deletes the directory. Idempotent. */
+    /**
+     * Stops every node (SIGTERM, then SIGKILL after ten seconds) and deletes the directory.
+     * Idempotent.
+     */
     @Override
     public void close() {
         closing = true;
@@ -155,9 +188,12 @@ public final class LocalCluster implements AutoCloseable {
     private static void deleteDirectory(Path directory) {
         if (!Files.exists(directory)) return;
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
         } catch (IOException failure) {
-            System.err.println("lynse: could not remove " + directory + ": " + failure.getMessage());
+            System.err.println(
+                    "lynse: could not remove " + directory + ": " + failure.getMessage());
         }
     }
 
@@ -168,8 +204,10 @@ public final class LocalCluster implements AutoCloseable {
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
             } catch (IOException taken) {
-                throw new CommandFailedException("port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
-                        .formatted(node.port(), node.name(), taken.getMessage()), taken);
+                throw new CommandFailedException(
+                        "port %d for %s is already in use (%s): stop the process that uses it, or choose another first port with --port"
+                                .formatted(node.port(), node.name(), taken.getMessage()),
+                        taken);
             }
         }
     }

@@ -14,7 +14,10 @@ final class LogTail {
 
     private LogTail() {}
 
-    /** Returns up to {@code lines} last lines. If the file cannot be read, returns one line with the reason. */
+    /**
+     * Returns up to {@code lines} last lines. If the file cannot be read, returns one line with the
+     * reason.
+     */
     static List<String> of(Path file, int lines) {
         try (var channel = FileChannel.open(file)) {
             var end = ByteBuffer.allocate((int) Math.min(BYTES_MAX, channel.size()));

@@ -5,10 +5,16 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** A small shell process that cleans up if this JVM is killed with SIGKILL. It reads process ids and a directory from its standard input. If the input ends without a {@code dismiss} command, it stops the processes and deletes the directory. */
+/**
+ * A small shell process that cleans up if this JVM is killed with SIGKILL. It reads process ids and
+ * a directory from its standard input. If the input ends without a {@code dismiss} command, it
+ * stops the processes and deletes the directory.
+ */
 final class Watchdog implements AutoCloseable {
 
-    // A node can be slow to stop, so the directory is deleted only after all nodes have exited. Ctrl-C signals the whole process group, so the watchdog ignores signals in order to outlive this JVM.
+    // A node can be slow to stop, so the directory is deleted only after all nodes have exited.
+    // Ctrl-C signals the whole process group, so the watchdog ignores signals in order to outlive
+    // this JVM.
     private static final String SCRIPT =
             """
             trap '' INT TERM HUP
@@ -45,10 +51,12 @@ final class Watchdog implements AutoCloseable {
      * @param directory the directory to delete recursively
      */
     static Watchdog start(Path directory) throws IOException {
-        var watchdog = new Watchdog(new ProcessBuilder("/bin/sh", "-c", SCRIPT)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start());
+        var watchdog =
+                new Watchdog(
+                        new ProcessBuilder("/bin/sh", "-c", SCRIPT)
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                                .start());
         watchdog.commands.println("folder " + directory.toAbsolutePath());
         return watchdog;
     }

@@ -1,5 +1,7 @@
 package io.lynse.cli.dataset;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -7,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of embeddings. Rows are streamed, not held in memory.
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   queries.gt100.i32      queries x 100 int32, little-endian: exact nearest ids by inner product, best first
  * </pre>
  *
- * The dimension is not stored. It is derived from the size of {@code queries.f16} and the number of queries.
+ * The dimension is not stored. It is derived from the size of {@code queries.f16} and the number of
+ * queries.
  */
 public final class DatasetDirectory {
 
@@ -47,11 +49,22 @@ public final class DatasetDirectory {
         byte[] vectors = readAll(vectorFile);
         int dim = texts.isEmpty() ? 0 : vectors.length / Short.BYTES / texts.size();
         if (dim == 0 || vectors.length != (long) texts.size() * dim * Short.BYTES) {
-            throw new DatasetException(vectorFile, vectors.length + " bytes do not divide into " + texts.size()
-                    + " vectors of half floats (one per line of queries.meta.jsonl.gz)");
+            throw new DatasetException(
+                    vectorFile,
+                    vectors.length
+                            + " bytes do not divide into "
+                            + texts.size()
+                            + " vectors of half floats (one per line of queries.meta.jsonl.gz)");
         }
-        var queries = new Queries(dim, vectors, texts, readGroundTruth(directory.resolve("queries.gt100.i32"), texts.size()), GROUND_TRUTH_DEPTH);
-        return new DatasetDirectory(directory, queries, countRows(directory.resolve("base.f16"), dim));
+        var queries =
+                new Queries(
+                        dim,
+                        vectors,
+                        texts,
+                        readGroundTruth(directory.resolve("queries.gt100.i32"), texts.size()),
+                        GROUND_TRUTH_DEPTH);
+        return new DatasetDirectory(
+                directory, queries, countRows(directory.resolve("base.f16"), dim));
     }
 
     public int dim() {
@@ -66,15 +79,25 @@ public final class DatasetDirectory {
         return queries;
     }
 
-    /** Opens a sequential reader that returns up to {@code chunkRows} rows at a time. {@code chunkRows} must be at least 1. */
+    /**
+     * Opens a sequential reader that returns up to {@code chunkRows} rows at a time. {@code
+     * chunkRows} must be at least 1.
+     */
     public DatasetReader readRows(int chunkRows) throws IOException {
-        return DatasetReader.open(directory.resolve("base.f16"), directory.resolve("base.meta.jsonl.gz"), dim(), rows, chunkRows);
+        return DatasetReader.open(
+                directory.resolve("base.f16"),
+                directory.resolve("base.meta.jsonl.gz"),
+                dim(),
+                rows,
+                chunkRows);
     }
 
     private static List<PackageText> readTexts(Path file) throws IOException {
         try (var lines = MetadataLines.open(file)) {
             var texts = new ArrayList<PackageText>();
-            for (@Nullable PackageText text = lines.read(); text != null; text = lines.read()) texts.add(text);
+            for (@Nullable PackageText text = lines.read(); text != null; text = lines.read()) {
+                texts.add(text);
+            }
             return List.copyOf(texts);
         }
     }
@@ -83,8 +106,16 @@ public final class DatasetDirectory {
         byte[] bytes = readAll(file);
         int[] ids = new int[queries * GROUND_TRUTH_DEPTH];
         if (bytes.length != ids.length * Integer.BYTES) {
-            throw new DatasetException(file, bytes.length + " bytes, expected " + ids.length * Integer.BYTES + " (" + queries
-                    + " queries x " + GROUND_TRUTH_DEPTH + " int32)");
+            throw new DatasetException(
+                    file,
+                    bytes.length
+                            + " bytes, expected "
+                            + ids.length * Integer.BYTES
+                            + " ("
+                            + queries
+                            + " queries x "
+                            + GROUND_TRUTH_DEPTH
+                            + " int32)");
         }
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asIntBuffer().get(ids);
         return ids;
@@ -95,7 +126,9 @@ public final class DatasetDirectory {
         long width = (long) dim * Short.BYTES;
         long bytes = Files.size(file);
         if (bytes == 0 || bytes % width != 0 || bytes / width > Integer.MAX_VALUE) {
-            throw new DatasetException(file, bytes + " bytes are not a whole number of vectors of " + dim + " half floats");
+            throw new DatasetException(
+                    file,
+                    bytes + " bytes are not a whole number of vectors of " + dim + " half floats");
         }
         return Math.toIntExact(bytes / width);
     }

@@ -1,5 +1,11 @@
 package io.lynse.cli.dataset;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -8,10 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads a gzipped JSON Lines file, in which line i describes row i. */
 final class MetadataLines implements AutoCloseable {
@@ -30,7 +32,9 @@ final class MetadataLines implements AutoCloseable {
     static MetadataLines open(Path file) throws IOException {
         try {
             var unzipped = new GZIPInputStream(Files.newInputStream(file), 1 << 16);
-            return new MetadataLines(file, new BufferedReader(new InputStreamReader(unzipped, StandardCharsets.UTF_8)));
+            return new MetadataLines(
+                    file,
+                    new BufferedReader(new InputStreamReader(unzipped, StandardCharsets.UTF_8)));
         } catch (NoSuchFileException missing) {
             throw new DatasetException(file, "is missing");
         }
@@ -44,9 +48,18 @@ final class MetadataLines implements AutoCloseable {
         int row = next++;
         JsonNode id = object.get("id");
         if (id != null && !(id.isIntegralNumber() && id.longValue() == row)) {
-            throw new DatasetException(file, "line " + (row + 1) + " has id " + id + ", expected " + row + " (the row's number)");
+            throw new DatasetException(
+                    file,
+                    "line "
+                            + (row + 1)
+                            + " has id "
+                            + id
+                            + ", expected "
+                            + row
+                            + " (the row's number)");
         }
-        return new PackageText(text(object, "name"), text(object, "section"), text(object, "description"));
+        return new PackageText(
+                text(object, "name"), text(object, "section"), text(object, "description"));
     }
 
     private JsonNode parse(String line) {

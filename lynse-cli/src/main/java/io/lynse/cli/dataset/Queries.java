@@ -13,7 +13,8 @@ import java.util.List;
  * @param truthDepth at least 1
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-public record Queries(int dim, byte[] vectors, List<PackageText> texts, int[] truth, int truthDepth) {
+public record Queries(
+        int dim, byte[] vectors, List<PackageText> texts, int[] truth, int truthDepth) {
 
     public int count() {
         return texts.size();
@@ -25,7 +26,10 @@ public record Queries(int dim, byte[] vectors, List<PackageText> texts, int[] tr
         return Arrays.copyOfRange(vectors, query * width, (query + 1) * width);
     }
 
-    /** Returns the ids of the {@code k} nearest rows, best first, or fewer if the ground truth has fewer. */
+    /**
+     * Returns the ids of the {@code k} nearest rows, best first, or fewer if the ground truth has
+     * fewer.
+     */
     public int[] nearest(int query, int k) {
         int start = query * truthDepth;
         return Arrays.copyOfRange(truth, start, start + Math.min(k, truthDepth));

@@ -19,7 +19,8 @@ public final class Recall {
     public static double at(int k, List<long[]> found, Queries queries) {
         if (k < 1) throw new IllegalArgumentException("k must be at least 1: " + k);
         if (found.size() != queries.count()) {
-            throw new IllegalArgumentException(found.size() + " results for " + queries.count() + " queries");
+            throw new IllegalArgumentException(
+                    found.size() + " results for " + queries.count() + " queries");
         }
         long hits = 0;
         long expected = 0;

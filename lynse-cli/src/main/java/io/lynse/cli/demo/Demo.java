@@ -7,6 +7,7 @@ import io.lynse.cli.cluster.ClusterPlan;
 import io.lynse.cli.cluster.LocalCluster;
 import io.lynse.cli.dataset.DatasetDirectory;
 import io.lynse.cli.dataset.Queries;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -16,7 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the steps of the demo: wait for the nodes, load, search and measure. {@link DemoCommand} handles options and cleanup. */
+/**
+ * Runs the steps of the demo: wait for the nodes, load, search and measure. {@link DemoCommand}
+ * handles options and cleanup.
+ */
 final class Demo {
 
     static final Target TARGET = new Target("demo", "packages");
@@ -31,7 +35,12 @@ final class Demo {
     private final Progress progress;
     private final PrintStream out;
 
-    Demo(ClusterPlan plan, LocalCluster cluster, DatasetDirectory data, Progress progress, PrintStream out) {
+    Demo(
+            ClusterPlan plan,
+            LocalCluster cluster,
+            DatasetDirectory data,
+            Progress progress,
+            PrintStream out) {
         this.plan = plan;
         this.cluster = cluster;
         this.data = data;
@@ -49,33 +58,52 @@ final class Demo {
             awaitReady();
             double ingestRate = load(client);
             long rows = client.countRows(TARGET);
-            out.printf("%nFive searches (a query, then package, score and description of the nearest rows):%n");
+            out.printf(
+                    "%nFive searches (a query, then package, score and description of the nearest"
+                            + " rows):%n");
             ExampleSearches.print(out, client, TARGET, data.queries());
             out.println();
             progress.start("Searching with all " + data.queries().count() + " queries");
-            SearchBenchmark.Result trial = new SearchBenchmark(client, TARGET, data.queries()).run();
+            SearchBenchmark.Result trial =
+                    new SearchBenchmark(client, TARGET, data.queries()).run();
             progress.done("Searched with all " + data.queries().count() + " queries, three times");
-            Files.writeString(searchFile(), LynseClient.searchBody(TARGET, ExampleSearches.decodeHalfFloats(data.queries().vector(0)), 3));
-            return new DemoResults(rows, data.dim(), trial.recall(), trial.p50Millis(), trial.qps(), ingestRate);
+            Files.writeString(
+                    searchFile(),
+                    LynseClient.searchBody(
+                            TARGET, ExampleSearches.decodeHalfFloats(data.queries().vector(0)), 3));
+            return new DemoResults(
+                    rows, data.dim(), trial.recall(), trial.p50Millis(), trial.qps(), ingestRate);
         }
     }
 
     /** Prints the measurements as text. */
     void print(DemoResults results) {
         Queries queries = data.queries();
-        out.printf("%n  recall@10   %.4f   (%d queries against the ground truth)%n", results.recallAt10(), queries.count());
-        out.printf("  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n", results.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
-        out.printf("  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n", results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
+        out.printf(
+                "%n  recall@10   %.4f   (%d queries against the ground truth)%n",
+                results.recallAt10(), queries.count());
+        out.printf(
+                "  ingest      %,.0f vectors/s acknowledged   (%d connections, batches of %,d)%n",
+                results.ingestRowsPerSecond(), Loader.CONNECTIONS, Loader.BATCH_ROWS);
+        out.printf(
+                "  search      p50 %.1f ms on one connection, %,.0f searches/s on %d%n",
+                results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
     }
 
     /** Prints the coordinator's address and example requests. */
     void printAddresses() {
         String uri = plan.coordinatorUri();
-        out.printf("%nThe cluster is running. Coordinator: %s   (logs and data: %s)%n", uri, plan.directory());
+        out.printf(
+                "%nThe cluster is running. Coordinator: %s   (logs and data: %s)%n",
+                uri, plan.directory());
         out.printf("  curl '%s/cluster_info?tables=false'%n", uri);
-        out.printf("  curl -s %s/head -H 'content-type: application/json' -d '{\"database_name\": \"%s\", \"collection_name\": \"%s\", \"n\": 1}'%n",
+        out.printf(
+                "  curl -s %s/head -H 'content-type: application/json' -d '{\"database_name\":"
+                        + " \"%s\", \"collection_name\": \"%s\", \"n\": 1}'%n",
                 uri, TARGET.database(), TARGET.collection());
-        out.printf("  curl -s %s/search -H 'content-type: application/json' -d @%s%n", uri, searchFile());
+        out.printf(
+                "  curl -s %s/search -H 'content-type: application/json' -d @%s%n",
+                uri, searchFile());
         out.printf("%nPress Ctrl-C to stop the cluster and delete its data.%n");
     }
 
@@ -90,21 +118,42 @@ final class Demo {
         progress.start("Starting " + all + " nodes");
         List<LynseClient> probes = new ArrayList<>();
         try {
-            for (ClusterPlan.Node node : plan.nodes()) probes.add(new LynseClient(URI.create("http://127.0.0.1:" + node.port()), null, Duration.ofSeconds(2)));
+            for (ClusterPlan.Node node : plan.nodes()) {
+                probes.add(
+                        new LynseClient(
+                                URI.create("http://127.0.0.1:" + node.port()),
+                                null,
+                                Duration.ofSeconds(2)));
+            }
             while (!waiting.isEmpty()) {
-                cluster.firstExit().ifPresent(exit -> {
-                    throw new CommandFailedException(exit.description());
-                });
+                cluster.firstExit()
+                        .ifPresent(
+                                exit -> {
+                                    throw new CommandFailedException(exit.description());
+                                });
                 long seconds = (System.nanoTime() - start) / 1_000_000_000;
-                if (seconds > STARTUP_TIMEOUT.toSeconds()) throw new CommandFailedException(cluster.describe(waiting.getFirst(), "is not ready after " + seconds + " s"));
+                if (seconds > STARTUP_TIMEOUT.toSeconds()) {
+                    throw new CommandFailedException(
+                            cluster.describe(
+                                    waiting.getFirst(), "is not ready after " + seconds + " s"));
+                }
                 waiting.removeIf(node -> probes.get(plan.nodes().indexOf(node)).isReady());
-                progress.update("Starting " + all + " nodes: " + (all - waiting.size()) + " ready, " + seconds + " s");
+                progress.update(
+                        "Starting "
+                                + all
+                                + " nodes: "
+                                + (all - waiting.size())
+                                + " ready, "
+                                + seconds
+                                + " s");
                 if (!waiting.isEmpty()) Thread.sleep(POLL_INTERVAL);
             }
         } finally {
             probes.forEach(LynseClient::close);
         }
-        progress.done("Started %d nodes in %.1f s: a coordinator, two shard groups of primary and replica".formatted(all, (System.nanoTime() - start) / 1e9));
+        progress.done(
+                "Started %d nodes in %.1f s: a coordinator, two shard groups of primary and replica"
+                        .formatted(all, (System.nanoTime() - start) / 1e9));
     }
 
     private double load(LynseClient client) throws IOException, InterruptedException {
@@ -112,8 +161,16 @@ final class Demo {
         progress.start(step);
         client.createDatabase(TARGET.database());
         client.createCollection(TARGET, data.dim());
-        double rate = new Loader(client, TARGET).load(data, rows -> progress.update("%s: %,d acknowledged".formatted(step, rows)));
-        progress.done("Loaded %,d vectors of %d dimensions: %,.0f per second".formatted(data.rows(), data.dim(), rate));
+        double rate =
+                new Loader(client, TARGET)
+                        .load(
+                                data,
+                                rows ->
+                                        progress.update(
+                                                "%s: %,d acknowledged".formatted(step, rows)));
+        progress.done(
+                "Loaded %,d vectors of %d dimensions: %,.0f per second"
+                        .formatted(data.rows(), data.dim(), rate));
         return rate;
     }
 }

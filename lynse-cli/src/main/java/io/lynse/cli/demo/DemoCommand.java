@@ -4,51 +4,73 @@ import io.lynse.cli.CommandFailedException;
 import io.lynse.cli.cluster.ClusterPlan;
 import io.lynse.cli.cluster.LocalCluster;
 import io.lynse.cli.dataset.DatasetDirectory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+
 /** Starts a cluster on this machine, loads real data and searches it. */
 @Command(
         name = "demo",
         description = {
-            "Starts a local cluster of five processes (a coordinator and two shard groups, each with a primary and a replica), loads real "
-                    + "embeddings, shows five searches and measurements, and runs until Ctrl-C. Builds the project first if necessary."
+            "Starts a local cluster of five processes (a coordinator and two shard groups, each"
+                + " with a primary and a replica), loads real embeddings, shows five searches and"
+                + " measurements, and runs until Ctrl-C. Builds the project first if necessary."
         })
 public final class DemoCommand implements Callable<Integer> {
 
     private static final int INTERRUPTED = 130; // the shell's exit code for Ctrl-C
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    @Spec private @Nullable CommandSpec spec;
 
-    @Option(names = "--once", description = "exit after the measurements, and print them as one JSON object on the last line")
+    @Option(
+            names = "--once",
+            description =
+                    "exit after the measurements, and print them as one JSON object on the last"
+                            + " line")
     private boolean once;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "directory with base.f16, base.meta.jsonl.gz, queries.f16, queries.meta.jsonl.gz and "
-            + "queries.gt100.i32; default: samples/debian-packages")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description =
+                    "directory with base.f16, base.meta.jsonl.gz, queries.f16,"
+                            + " queries.meta.jsonl.gz and queries.gt100.i32; default:"
+                            + " samples/debian-packages")
     private @Nullable Path data;
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7637", description = "the coordinator's port; the shard nodes use the next four ports, "
-            + "and each node's gRPC port is its HTTP port plus 10000; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            defaultValue = "7637",
+            description =
+                    "the coordinator's port; the shard nodes use the next four ports, and each"
+                        + " node's gRPC port is its HTTP port plus 10000; default ${DEFAULT-VALUE}")
     private int port;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path home = home();
-        DatasetDirectory dataset = DatasetDirectory.open(data == null ? home.resolve("samples/debian-packages") : data);
+        DatasetDirectory dataset =
+                DatasetDirectory.open(
+                        data == null ? home.resolve("samples/debian-packages") : data);
         ClusterPlan plan = plan();
         var progress = Progress.onStandardOutput();
         // The hook also runs on Ctrl-C and SIGTERM, at any stage of the demo.
@@ -64,14 +86,19 @@ public final class DemoCommand implements Callable<Integer> {
             return 0;
         } catch (RuntimeException failure) {
             progress.interrupt();
-            if (cluster.isClosing()) return INTERRUPTED; // the shutdown hook stopped the nodes, so the failure is expected
+            // The shutdown hook stopped the nodes, so the failure is expected.
+            if (cluster.isClosing()) return INTERRUPTED;
             throw withNodeExit(failure, cluster);
         }
     }
 
     private static Path home() {
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new CommandFailedException("start the demo with bin/lynse demo: the demo needs that launcher to start its nodes");
+        if (home == null) {
+            throw new CommandFailedException(
+                    "start the demo with bin/lynse demo: the demo needs that launcher to start its"
+                            + " nodes");
+        }
         return Path.of(home);
     }
 
@@ -80,23 +107,35 @@ public final class DemoCommand implements Callable<Integer> {
             ClusterPlan.checkFirstPort(port);
         } catch (IllegalArgumentException invalid) {
             if (spec == null) throw invalid;
-            throw new ParameterException(spec.commandLine(), "--port: " + invalid.getMessage(), invalid);
+            throw new ParameterException(
+                    spec.commandLine(), "--port: " + invalid.getMessage(), invalid);
         }
         return new ClusterPlan(port, Files.createTempDirectory("lynse-demo-"));
     }
 
     // The user may kill a node on purpose. Report the exit and keep the other nodes running.
-    private static void runUntilInterrupted(Demo demo, LocalCluster cluster) throws InterruptedException {
+    private static void runUntilInterrupted(Demo demo, LocalCluster cluster)
+            throws InterruptedException {
         demo.printAddresses();
-        cluster.onExit(exit -> {
-            if (!exit.wasRequested()) System.out.println(System.lineSeparator() + exit.description());
-        });
+        cluster.onExit(
+                exit -> {
+                    if (!exit.wasRequested()) {
+                        System.out.println(System.lineSeparator() + exit.description());
+                    }
+                });
         new CountDownLatch(1).await(); // until Ctrl-C or SIGTERM ends this process
     }
 
     private static RuntimeException withNodeExit(RuntimeException failure, LocalCluster cluster) {
         if (failure instanceof CommandFailedException) return failure;
-        return cluster.firstExit().<RuntimeException>map(exit -> new CommandFailedException(failure.getMessage() + System.lineSeparator() + exit.description(), failure))
+        return cluster.firstExit()
+                .<RuntimeException>map(
+                        exit ->
+                                new CommandFailedException(
+                                        failure.getMessage()
+                                                + System.lineSeparator()
+                                                + exit.description(),
+                                        failure))
                 .orElse(failure);
     }
 }

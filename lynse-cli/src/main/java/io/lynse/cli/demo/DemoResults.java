@@ -1,7 +1,8 @@
 package io.lynse.cli.demo;
 
-import java.util.LinkedHashMap;
 import tools.jackson.databind.json.JsonMapper;
+
+import java.util.LinkedHashMap;
 
 /**
  * The demo's measurements, all taken through the coordinator's HTTP port.
@@ -10,9 +11,16 @@ import tools.jackson.databind.json.JsonMapper;
  * @param recallAt10 from 0 to 1, over all queries of the dataset
  * @param searchP50Millis median search latency on one connection
  * @param searchQps searches per second on {@link SearchBenchmark#CONNECTIONS} connections
- * @param ingestRowsPerSecond acknowledged rows per second, from the first byte sent to the last acknowledgement
+ * @param ingestRowsPerSecond acknowledged rows per second, from the first byte sent to the last
+ *     acknowledgement
  */
-record DemoResults(long vectors, int dim, double recallAt10, double searchP50Millis, double searchQps, double ingestRowsPerSecond) {
+record DemoResults(
+        long vectors,
+        int dim,
+        double recallAt10,
+        double searchP50Millis,
+        double searchQps,
+        double ingestRowsPerSecond) {
 
     /** Returns single-line JSON, which is the last line that {@code lynse demo --once} prints. */
     String toJson() {

@@ -1,10 +1,11 @@
 package io.lynse.cli.demo;
 
-import io.lynse.cli.client.SearchHit;
 import io.lynse.cli.client.LynseClient;
+import io.lynse.cli.client.SearchHit;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.dataset.PackageText;
 import io.lynse.cli.dataset.Queries;
+
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -21,7 +22,10 @@ final class ExampleSearches {
 
     private ExampleSearches() {}
 
-    /** Returns the first query of each section, up to {@link #COUNT}, so that the examples cover different subjects. */
+    /**
+     * Returns the first query of each section, up to {@link #COUNT}, so that the examples cover
+     * different subjects.
+     */
     static List<Integer> choose(List<PackageText> queries) {
         var sections = new HashSet<String>();
         var chosen = new ArrayList<Integer>();
@@ -35,13 +39,17 @@ final class ExampleSearches {
         for (int query : choose(queries.texts())) {
             out.println();
             out.println("  \"" + queries.texts().get(query).asQuery() + "\"");
-            client.search(target, decodeHalfFloats(queries.vector(query)), HITS).forEach(hit -> out.println(formatHit(hit)));
+            client.search(target, decodeHalfFloats(queries.vector(query)), HITS)
+                    .forEach(hit -> out.println(formatHit(hit)));
         }
     }
 
     static String formatHit(SearchHit hit) {
         String name = hit.fields().getOrDefault("name", "id " + hit.id());
-        String text = "      %.3f  %-28s %s".formatted(hit.score(), name, hit.fields().getOrDefault("description", "")).stripTrailing();
+        String text =
+                "      %.3f  %-28s %s"
+                        .formatted(hit.score(), name, hit.fields().getOrDefault("description", ""))
+                        .stripTrailing();
         return text.length() <= LINE_MAX ? text : text.substring(0, LINE_MAX - 3) + "...";
     }
 

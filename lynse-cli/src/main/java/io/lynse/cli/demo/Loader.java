@@ -5,10 +5,13 @@ import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.dataset.DatasetDirectory;
+import io.lynse.cli.dataset.DatasetReader;
 import io.lynse.cli.dataset.PackageText;
 import io.lynse.cli.dataset.RowChunk;
-import io.lynse.cli.dataset.DatasetReader;
 import io.lynse.model.field.FieldWriter;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -20,9 +23,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
-/** Loads a dataset over several connections. Each connection reads the next batch of rows, sends it and waits for the acknowledgement, so memory use is one batch per connection. */
+/**
+ * Loads a dataset over several connections. Each connection reads the next batch of rows, sends it
+ * and waits for the acknowledgement, so memory use is one batch per connection.
+ */
 final class Loader {
 
     static final int BATCH_ROWS = 1000;
@@ -41,22 +46,29 @@ final class Loader {
     /**
      * Loads all rows of a dataset.
      *
-     * @param acknowledged called after each batch, from several threads, with the number of rows acknowledged so far
+     * @param acknowledged called after each batch, from several threads, with the number of rows
+     *     acknowledged so far
      * @return rows per second, from the first byte read to the last acknowledgement
      */
-    double load(DatasetDirectory dataset, LongConsumer acknowledged) throws IOException, InterruptedException {
+    double load(DatasetDirectory dataset, LongConsumer acknowledged)
+            throws IOException, InterruptedException {
         long start = System.nanoTime();
         var rows = new AtomicLong();
-        try (DatasetReader reader = dataset.readRows(BATCH_ROWS); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (DatasetReader reader = dataset.readRows(BATCH_ROWS);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> connections = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) {
-                connections.add(threads.submit(() -> {
-                    for (RowChunk chunk = next(reader); chunk != null; chunk = next(reader)) {
-                        send(dataset.dim(), chunk);
-                        acknowledged.accept(rows.addAndGet(chunk.rows()));
-                    }
-                    return null;
-                }));
+                connections.add(
+                        threads.submit(
+                                () -> {
+                                    for (RowChunk chunk = next(reader);
+                                            chunk != null;
+                                            chunk = next(reader)) {
+                                        send(dataset.dim(), chunk);
+                                        acknowledged.accept(rows.addAndGet(chunk.rows()));
+                                    }
+                                    return null;
+                                }));
             }
             awaitAll(connections);
         }
@@ -72,7 +84,16 @@ final class Loader {
     // A batch that was rejected with a temporary error was not written, so a retry is safe.
     private void send(int dim, RowChunk chunk) {
         ByteBuffer payload = encodeFields(chunk.texts());
-        Retry.run(HttpFailure::isTemporary, () -> client.addHalfFloats(target, dim, chunk.firstId(), chunk.rows(), chunk.vectors(), payload.duplicate()));
+        Retry.run(
+                HttpFailure::isTemporary,
+                () ->
+                        client.addHalfFloats(
+                                target,
+                                dim,
+                                chunk.firstId(),
+                                chunk.rows(),
+                                chunk.vectors(),
+                                payload.duplicate()));
     }
 
     /** Encodes the name, section and description of each row as an LDBF1 payload. */
@@ -97,7 +118,8 @@ final class Loader {
                 .flip();
     }
 
-    private static void awaitAll(List<Future<?>> connections) throws IOException, InterruptedException {
+    private static void awaitAll(List<Future<?>> connections)
+            throws IOException, InterruptedException {
         try {
             for (Future<?> connection : connections) connection.get();
         } catch (ExecutionException failed) {

@@ -2,7 +2,10 @@ package io.lynse.cli.demo;
 
 import java.io.PrintStream;
 
-/** Prints the demo's progress. On a terminal, the line of the current step is updated in place. Otherwise one line is printed when a step starts and one when it ends. */
+/**
+ * Prints the demo's progress. On a terminal, the line of the current step is updated in place.
+ * Otherwise one line is printed when a step starts and one when it ends.
+ */
 final class Progress {
 
     private static final int LINE_MAX = 100;
@@ -16,7 +19,8 @@ final class Progress {
         this.terminal = terminal;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // since JDK 25, System.console() returns null again if there is no terminal
+    // Since JDK 25, System.console() returns null again if there is no terminal.
+    @SuppressWarnings("SystemConsoleNull")
     static Progress onStandardOutput() {
         var console = System.console();
         return new Progress(System.out, console != null && console.isTerminal());
@@ -24,8 +28,11 @@ final class Progress {
 
     void start(String step) {
         running = true;
-        if (terminal) overwrite(step + " ...");
-        else out.println(step + " ...");
+        if (terminal) {
+            overwrite(step + " ...");
+        } else {
+            out.println(step + " ...");
+        }
     }
 
     /** Updates the line of the current step. */

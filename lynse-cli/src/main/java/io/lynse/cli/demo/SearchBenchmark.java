@@ -4,6 +4,7 @@ import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.dataset.Queries;
 import io.lynse.cli.dataset.Recall;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -12,13 +13,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** Runs all queries of a dataset in three passes. The first measures recall and warms up the services. The second measures latency on one connection. The third measures throughput on several connections. */
+/**
+ * Runs all queries of a dataset in three passes. The first measures recall and warms up the
+ * services. The second measures latency on one connection. The third measures throughput on several
+ * connections.
+ */
 final class SearchBenchmark {
 
     static final int K = 10;
     static final int CONNECTIONS = 8;
 
-    /** Recall from 0 to 1, median latency on one connection, and searches per second on {@link #CONNECTIONS} connections. */
+    /**
+     * Recall from 0 to 1, median latency on one connection, and searches per second on {@link
+     * #CONNECTIONS} connections.
+     */
     record Result(double recall, double p50Millis, double qps) {}
 
     private final LynseClient client;
@@ -55,11 +63,19 @@ final class SearchBenchmark {
         var next = new AtomicInteger();
         long start = System.nanoTime();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<? extends Future<?>> connections = IntStream.range(0, CONNECTIONS)
-                    .mapToObj(i -> threads.submit(() -> {
-                        for (int query = next.getAndIncrement(); query < queries.count(); query = next.getAndIncrement()) search(query);
-                    }))
-                    .toList();
+            List<? extends Future<?>> connections =
+                    IntStream.range(0, CONNECTIONS)
+                            .mapToObj(
+                                    i ->
+                                            threads.submit(
+                                                    () -> {
+                                                        for (int query = next.getAndIncrement();
+                                                                query < queries.count();
+                                                                query = next.getAndIncrement()) {
+                                                            search(query);
+                                                        }
+                                                    }))
+                            .toList();
             for (Future<?> connection : connections) connection.get();
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException cause) throw cause;

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.cli.CommandFailedException;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.BindException;
@@ -20,17 +25,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests process management with a fake launcher, whose nodes only record their pid and sleep. */
 class LocalClusterIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     Path launcher;
     Path data;
@@ -39,7 +40,9 @@ class LocalClusterIT {
     void makeLauncher() throws IOException {
         data = Files.createDirectory(directory.resolve("data"));
         launcher = directory.resolve("lynse");
-        Files.writeString(launcher, """
+        Files.writeString(
+                launcher,
+                """
                 #!/bin/sh
                 echo "LYNSE_PORT=${LYNSE_PORT:-none} arguments: $* JVM: ${LYNSE_JAVA_OPTS:-}"
                 echo "$$" >> ../pids
@@ -55,8 +58,12 @@ class LocalClusterIT {
             nodes = awaitNodes();
             assertThat(cluster.firstExit()).isEmpty();
             assertThat(data.resolve("cluster.json")).content().contains("shard_groups");
-            assertThat(data.resolve("sg1-replica.log")).content().contains("LYNSE_PORT=none", "serve --host 127.0.0.1", "sg1-replica");
-            assertThat(data.resolve("sg1-replica.log")).content().contains("JVM: -Xmx512m -XX:MaxDirectMemorySize=2g");
+            assertThat(data.resolve("sg1-replica.log"))
+                    .content()
+                    .contains("LYNSE_PORT=none", "serve --host 127.0.0.1", "sg1-replica");
+            assertThat(data.resolve("sg1-replica.log"))
+                    .content()
+                    .contains("JVM: -Xmx512m -XX:MaxDirectMemorySize=2g");
         }
         assertThat(nodes).hasSize(5).noneMatch(ProcessHandle::isAlive);
         assertThat(data).doesNotExist();
@@ -64,7 +71,9 @@ class LocalClusterIT {
 
     @Test
     void reportsExitedNodeWithItsLogTail() throws Exception {
-        Files.writeString(launcher, """
+        Files.writeString(
+                launcher,
+                """
                 #!/bin/sh
                 echo "$$" >> ../pids
                 case $* in
@@ -79,7 +88,8 @@ class LocalClusterIT {
             assertThat(ended.name()).isEqualTo("sg0-replica");
             assertThat(ended.exitCode()).isEqualTo(7);
             assertThat(ended.wasRequested()).isFalse();
-            assertThat(ended.description()).contains("sg0-replica exited (exit code 7)", "the disk is on fire");
+            assertThat(ended.description())
+                    .contains("sg0-replica exited (exit code 7)", "the disk is on fire");
             assertThat(cluster.firstExit()).contains(ended);
         }
     }
@@ -90,7 +100,8 @@ class LocalClusterIT {
         try (var taken = new ServerSocket(first + 2, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> LocalCluster.start(new ClusterPlan(first, data), launcher))
                     .isInstanceOf(CommandFailedException.class)
-                    .hasMessageContaining("port " + taken.getLocalPort() + " for sg0-replica is already in use")
+                    .hasMessageContaining(
+                            "port " + taken.getLocalPort() + " for sg0-replica is already in use")
                     .hasMessageContaining("--port");
         }
         assertThat(directory.resolve("pids")).doesNotExist();
@@ -100,16 +111,26 @@ class LocalClusterIT {
     /** Starts the cluster from a separate JVM, and kills that JVM with SIGKILL. */
     @Test
     void cleansUpWhenTheParentProcessIsKilled() throws IOException {
-        Process parent = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), ParentProcess.class.getName(), data.toString(), launcher.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process parent =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                ParentProcess.class.getName(),
+                                data.toString(),
+                                launcher.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
         try (BufferedReader out = parent.inputReader(StandardCharsets.UTF_8)) {
             assertThat(out.readLine()).isEqualTo("started");
             List<ProcessHandle> nodes = awaitNodes();
             assertThat(nodes).allMatch(ProcessHandle::isAlive);
             parent.destroyForcibly();
-            await().atMost(TIMEOUT).until(() -> nodes.stream().noneMatch(ProcessHandle::isAlive) && Files.notExists(data));
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    nodes.stream().noneMatch(ProcessHandle::isAlive)
+                                            && Files.notExists(data));
         } finally {
             parent.destroyForcibly();
         }
@@ -142,7 +163,9 @@ class LocalClusterIT {
         for (int attempt = 0; attempt < 20; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(20_000, 32_000);
             try {
-                for (int port = first; port < first + 5; port++) sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+                for (int port = first; port < first + 5; port++) {
+                    sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+                }
                 return first;
             } catch (BindException taken) {
                 // Try another range.
@@ -156,10 +179,13 @@ class LocalClusterIT {
 
     private List<ProcessHandle> awaitNodes() {
         Path pids = directory.resolve("pids");
-        await().atMost(TIMEOUT).until(() -> Files.exists(pids) && Files.readAllLines(pids).size() == 5);
+        await().atMost(TIMEOUT)
+                .until(() -> Files.exists(pids) && Files.readAllLines(pids).size() == 5);
         var nodes = new ArrayList<ProcessHandle>();
         try {
-            for (String pid : Files.readAllLines(pids)) ProcessHandle.of(Long.parseLong(pid)).ifPresent(nodes::add);
+            for (String pid : Files.readAllLines(pids)) {
+                ProcessHandle.of(Long.parseLong(pid)).ifPresent(nodes::add);
+            }
         } catch (IOException unreadable) {
             throw new IllegalStateException(unreadable);
         }

@@ -3,6 +3,12 @@ package io.lynse.cli.dataset;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,20 +19,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests valid and malformed versions of a tiny dataset (5 rows, 2 queries, 3 dimensions), and the bundled sample. */
+/**
+ * Tests valid and malformed versions of a tiny dataset (5 rows, 2 queries, 3 dimensions), and the
+ * bundled sample.
+ */
 class DataFolderIT {
 
     static final int DIM = 3;
     static final Path SAMPLE = Path.of("../samples/debian-packages");
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @BeforeEach
     void writeDataset() throws IOException {
@@ -43,9 +46,11 @@ class DataFolderIT {
         assertThat(data.dim()).isEqualTo(DIM);
         assertThat(data.rows()).isEqualTo(5);
         assertThat(data.queries().count()).isEqualTo(2);
-        assertThat(data.queries().vector(1)).isEqualTo(Arrays.copyOfRange(halfFloats(2 * DIM), 6, 12));
+        assertThat(data.queries().vector(1))
+                .isEqualTo(Arrays.copyOfRange(halfFloats(2 * DIM), 6, 12));
         assertThat(data.queries().nearest(1, 3)).containsExactly(100, 101, 102);
-        assertThat(data.queries().texts().get(1)).isEqualTo(new PackageText("name-1", "utils", "does 1"));
+        assertThat(data.queries().texts().get(1))
+                .isEqualTo(new PackageText("name-1", "utils", "does 1"));
     }
 
     @ParameterizedTest
@@ -67,32 +72,42 @@ class DataFolderIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"base.f16", "queries.f16", "queries.meta.jsonl.gz", "queries.gt100.i32"})
+    @ValueSource(
+            strings = {"base.f16", "queries.f16", "queries.meta.jsonl.gz", "queries.gt100.i32"})
     void namesTheFileThatIsMissing(String name) throws IOException {
         Files.delete(directory.resolve(name));
-        assertThatThrownBy(() -> DatasetDirectory.open(directory)).isInstanceOf(DatasetException.class).hasMessageContaining(name).hasMessageContaining("is missing");
+        assertThatThrownBy(() -> DatasetDirectory.open(directory))
+                .isInstanceOf(DatasetException.class)
+                .hasMessageContaining(name)
+                .hasMessageContaining("is missing");
     }
 
     @Test
     void rejectsTruncatedVectors() throws IOException {
         Files.write(directory.resolve("base.f16"), new byte[5 * DIM * 2 - 1]);
-        assertThatThrownBy(() -> DatasetDirectory.open(directory)).hasMessageContaining("base.f16: 29 bytes are not a whole number of vectors of 3 half floats");
+        assertThatThrownBy(() -> DatasetDirectory.open(directory))
+                .hasMessageContaining(
+                        "base.f16: 29 bytes are not a whole number of vectors of 3 half floats");
     }
 
     @Test
     void rejectsGroundTruthOfWrongSize() throws IOException {
         Files.write(directory.resolve("queries.gt100.i32"), truth(3));
-        assertThatThrownBy(() -> DatasetDirectory.open(directory)).hasMessageContaining("queries.gt100.i32: 1200 bytes, expected 800");
+        assertThatThrownBy(() -> DatasetDirectory.open(directory))
+                .hasMessageContaining("queries.gt100.i32: 1200 bytes, expected 800");
     }
 
     @Test
     void rejectsMetadataThatDoesNotMatchTheRows() throws IOException {
         Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped(lines(4)));
-        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("4 lines, expected 5");
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory)))
+                .hasMessageContaining("4 lines, expected 5");
         Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n{\"id\": 2}\n"));
-        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("line 2 has id 2, expected 1");
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory)))
+                .hasMessageContaining("line 2 has id 2, expected 1");
         Files.write(directory.resolve("base.meta.jsonl.gz"), gzipped("{\"id\": 0}\n[1]\n"));
-        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory))).hasMessageContaining("line 2 is not a JSON object");
+        assertThatThrownBy(() -> readAll(DatasetDirectory.open(directory)))
+                .hasMessageContaining("line 2 is not a JSON object");
     }
 
     @Test
@@ -103,7 +118,10 @@ class DataFolderIT {
         float[][] rows = new float[data.rows()][];
         try (DatasetReader reader = data.readRows(1000)) {
             for (RowChunk chunk = reader.read(); chunk != null; chunk = reader.read()) {
-                for (int i = 0; i < chunk.rows(); i++) rows[chunk.firstId() + i] = floats(Arrays.copyOfRange(chunk.vectors(), i * 768, (i + 1) * 768));
+                for (int i = 0; i < chunk.rows(); i++) {
+                    rows[chunk.firstId() + i] =
+                            floats(Arrays.copyOfRange(chunk.vectors(), i * 768, (i + 1) * 768));
+                }
             }
         }
         for (int query = 0; query < data.queries().count(); query += 50) {
@@ -150,7 +168,9 @@ class DataFolderIT {
     private static String lines(int count) {
         var text = new StringBuilder();
         for (int i = 0; i < count; i++) {
-            text.append("{\"id\": %d, \"name\": \"name-%d\", \"section\": \"utils\", \"installed_size\": 7, \"description\": \"does %d\"}\n".formatted(i, i, i));
+            text.append(
+                    "{\"id\": %d, \"name\": \"name-%d\", \"section\": \"utils\", \"installed_size\": 7, \"description\": \"does %d\"}\n"
+                            .formatted(i, i, i));
         }
         return text.toString();
     }

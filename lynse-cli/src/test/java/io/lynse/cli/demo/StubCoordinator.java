@@ -2,6 +2,7 @@ package io.lynse.cli.demo;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +19,8 @@ import java.util.function.Function;
 public final class StubCoordinator implements AutoCloseable {
 
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record Request(String method, String path, String query, Map<String, String> headers, byte[] body) {
+    public record Request(
+            String method, String path, String query, Map<String, String> headers, byte[] body) {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
@@ -27,7 +29,10 @@ public final class StubCoordinator implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Response(int status, byte[] body) {
         public static Response ok(String params) {
-            return new Response(200, ("{\"status\":\"success\",\"params\":" + params + "}").getBytes(StandardCharsets.UTF_8));
+            return new Response(
+                    200,
+                    ("{\"status\":\"success\",\"params\":" + params + "}")
+                            .getBytes(StandardCharsets.UTF_8));
         }
 
         public static Response error(int status, String body) {
@@ -62,14 +67,24 @@ public final class StubCoordinator implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             var headers = new HashMap<String, String>();
-            exchange.getRequestHeaders().forEach((name, values) -> headers.put(name, values.getFirst()));
+            exchange.getRequestHeaders()
+                    .forEach((name, values) -> headers.put(name, values.getFirst()));
             URI uri = exchange.getRequestURI();
-            var request = new Request(exchange.getRequestMethod(), uri.getPath(), String.valueOf(uri.getQuery()), headers, exchange.getRequestBody().readAllBytes());
+            var request =
+                    new Request(
+                            exchange.getRequestMethod(),
+                            uri.getPath(),
+                            String.valueOf(uri.getQuery()),
+                            headers,
+                            exchange.getRequestBody().readAllBytes());
             synchronized (this) {
                 requests.add(request);
             }
-            Response response = routes.getOrDefault(request.path(), r -> Response.error(404, "")).apply(request);
-            exchange.sendResponseHeaders(response.status(), response.body().length == 0 ? -1 : response.body().length);
+            Response response =
+                    routes.getOrDefault(request.path(), r -> Response.error(404, ""))
+                            .apply(request);
+            exchange.sendResponseHeaders(
+                    response.status(), response.body().length == 0 ? -1 : response.body().length);
             exchange.getResponseBody().write(response.body());
         }
     }

@@ -4,6 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
+
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -15,27 +25,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.FieldSource;
 
-/** Tests {@code bin/lynse} with a temporary project directory and PATH. The {@code java} and {@code mvn} commands are scripts that print their arguments, so nothing is started or built. */
+/**
+ * Tests {@code bin/lynse} with a temporary project directory and PATH. The {@code java} and {@code
+ * mvn} commands are scripts that print their arguments, so nothing is started or built.
+ */
 class LauncherIT {
 
     static final String SHARD = "lynse-shard-service";
     static final String COORDINATOR = "lynse-coordinator-service";
     static final String CLI = "lynse-cli";
     static final String BENCH = "lynse-bench";
-    static final List<String> TOOLS = List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
+    static final List<String> TOOLS =
+            List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     Path home;
     Path jdk;
@@ -51,11 +55,15 @@ class LauncherIT {
         // Like readlink on macOS before 12.3, this stub has no -f option.
         script(path.resolve("readlink"), "[ $# = 1 ] && exec " + which("readlink") + " \"$1\"");
         script(path.resolve("uname"), "echo Linux");
-        script(jdk.resolve("bin/java"), "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
+        script(
+                jdk.resolve("bin/java"),
+                "for word in \"$@\"; do echo \"$word\"; done; echo \"pid $$\"");
         Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"25.0.3\"\n");
         Files.createDirectories(home.resolve("bin"));
         // Keep the launcher from reading this machine's system directories.
-        String text = Files.readString(Path.of("../bin/lynse")).replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
+        String text =
+                Files.readString(Path.of("../bin/lynse"))
+                        .replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
         for (String module : List.of(SHARD, COORDINATOR, CLI, BENCH)) {
@@ -63,91 +71,171 @@ class LauncherIT {
             Files.writeString(home.resolve(module + "/src/main/java/A.java"), "class A {}");
             Files.createDirectories(jar(module).getParent());
             Files.writeString(jar(module), "jar");
-            Files.setLastModifiedTime(jar(module), FileTime.fromMillis(System.currentTimeMillis() + 60_000));
+            Files.setLastModifiedTime(
+                    jar(module), FileTime.fromMillis(System.currentTimeMillis() + 60_000));
         }
     }
 
-    // Columns: command line, environment, the module whose jar must start, and the arguments passed to it.
-    static final List<Arguments> ROLES = List.of(
-            arguments("serve --port 1", Map.of(), SHARD, List.of("--port", "1")),
-            arguments("run --port 1", Map.of(), SHARD, List.of("--port", "1")),
-            arguments("serve --role single", Map.of(), SHARD, List.of("--role", "single")),
-            arguments("serve --role coordinator", Map.of(), COORDINATOR, List.of("--role", "coordinator")),
-            arguments("serve --port=1 --role=coordinator", Map.of(), COORDINATOR, List.of("--port=1", "--role=coordinator")),
-            arguments("serve", Map.of("LYNSE_ROLE", "coordinator"), COORDINATOR, List.of()),
-            arguments("serve --role single", Map.of("LYNSE_ROLE", "coordinator"), SHARD, List.of("--role", "single")),
-            arguments("serve --config coordinator.ini", Map.of(), COORDINATOR, List.of("--config", "coordinator.ini")),
-            arguments("serve --config=coordinator.json", Map.of(), COORDINATOR, List.of("--config=coordinator.json")),
-            arguments("serve --config shard.ini", Map.of(), SHARD, List.of("--config", "shard.ini")),
-            arguments("serve --config coordinator.ini", Map.of("LYNSE_ROLE", "single"), SHARD, List.of("--config", "coordinator.ini")),
-            arguments("serve --config missing.ini", Map.of(), SHARD, List.of("--config", "missing.ini")),
-            arguments("serve --help", Map.of(), SHARD, List.of("--help")),
-            arguments("bench engine --json", Map.of("LYNSE_ROLE", "coordinator"), BENCH, List.of("engine", "--json")),
-            arguments("status --url x", Map.of(), CLI, List.of("status", "--url", "x")),
-            arguments("--help", Map.of(), CLI, List.of("--help")),
-            arguments("", Map.of("LYNSE_ROLE", "coordinator"), CLI, List.of()));
+    // Columns: command line, environment, the module whose jar must start, and the arguments passed
+    // to it.
+    static final List<Arguments> ROLES =
+            List.of(
+                    arguments("serve --port 1", Map.of(), SHARD, List.of("--port", "1")),
+                    arguments("run --port 1", Map.of(), SHARD, List.of("--port", "1")),
+                    arguments("serve --role single", Map.of(), SHARD, List.of("--role", "single")),
+                    arguments(
+                            "serve --role coordinator",
+                            Map.of(),
+                            COORDINATOR,
+                            List.of("--role", "coordinator")),
+                    arguments(
+                            "serve --port=1 --role=coordinator",
+                            Map.of(),
+                            COORDINATOR,
+                            List.of("--port=1", "--role=coordinator")),
+                    arguments("serve", Map.of("LYNSE_ROLE", "coordinator"), COORDINATOR, List.of()),
+                    arguments(
+                            "serve --role single",
+                            Map.of("LYNSE_ROLE", "coordinator"),
+                            SHARD,
+                            List.of("--role", "single")),
+                    arguments(
+                            "serve --config coordinator.ini",
+                            Map.of(),
+                            COORDINATOR,
+                            List.of("--config", "coordinator.ini")),
+                    arguments(
+                            "serve --config=coordinator.json",
+                            Map.of(),
+                            COORDINATOR,
+                            List.of("--config=coordinator.json")),
+                    arguments(
+                            "serve --config shard.ini",
+                            Map.of(),
+                            SHARD,
+                            List.of("--config", "shard.ini")),
+                    arguments(
+                            "serve --config coordinator.ini",
+                            Map.of("LYNSE_ROLE", "single"),
+                            SHARD,
+                            List.of("--config", "coordinator.ini")),
+                    arguments(
+                            "serve --config missing.ini",
+                            Map.of(),
+                            SHARD,
+                            List.of("--config", "missing.ini")),
+                    arguments("serve --help", Map.of(), SHARD, List.of("--help")),
+                    arguments(
+                            "bench engine --json",
+                            Map.of("LYNSE_ROLE", "coordinator"),
+                            BENCH,
+                            List.of("engine", "--json")),
+                    arguments("status --url x", Map.of(), CLI, List.of("status", "--url", "x")),
+                    arguments("--help", Map.of(), CLI, List.of("--help")),
+                    arguments("", Map.of("LYNSE_ROLE", "coordinator"), CLI, List.of()));
 
     @ParameterizedTest(name = "lynse {0} {1}")
     @FieldSource("ROLES")
-    void startsTheRightJar(String command, Map<String, String> environment, String module, List<String> expectedArguments) throws Exception {
-        Files.writeString(directory.resolve("coordinator.ini"), "; role = single\n[server]\nport = 1\nrole = coordinator\n");
-        Files.writeString(directory.resolve("coordinator.json"), "{\"server\": {\"port\": 1, \"role\": \"coordinator\"}}");
+    void startsTheRightJar(
+            String command,
+            Map<String, String> environment,
+            String module,
+            List<String> expectedArguments)
+            throws Exception {
+        Files.writeString(
+                directory.resolve("coordinator.ini"),
+                "; role = single\n[server]\nport = 1\nrole = coordinator\n");
+        Files.writeString(
+                directory.resolve("coordinator.json"),
+                "{\"server\": {\"port\": 1, \"role\": \"coordinator\"}}");
         Files.writeString(directory.resolve("shard.ini"), "# role = coordinator\nrole = single\n");
-        RunResult result = run(home.resolve("bin/lynse"), environment, command.isEmpty() ? List.of() : List.of(command.split(" ")));
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        environment,
+                        command.isEmpty() ? List.of() : List.of(command.split(" ")));
         assertThat(result.code).as(result.err).isZero();
         int jar = result.out.indexOf("-jar");
         assertThat(result.out.get(jar + 1)).isEqualTo(jar(module).toString());
         assertThat(result.out.subList(jar + 2, result.out.size() - 1)).isEqualTo(expectedArguments);
-        assertThat(result.out.subList(0, jar)).contains("-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-        assertThat(result.out.contains("jdk.incubator.vector")).isEqualTo(module.equals(SHARD) || module.equals(BENCH));
+        assertThat(result.out.subList(0, jar))
+                .contains(
+                        "-Xmx512m",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow");
+        assertThat(result.out.contains("jdk.incubator.vector"))
+                .isEqualTo(module.equals(SHARD) || module.equals(BENCH));
     }
 
     @ParameterizedTest
     @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16LE,false", "UTF-16BE,true", "UTF-16BE,false"})
-    void findsTheRoleInFilesSavedOnWindows(Charset charset, boolean byteOrderMark) throws Exception {
+    void findsTheRoleInFilesSavedOnWindows(Charset charset, boolean byteOrderMark)
+            throws Exception {
         String startDirectory = byteOrderMark ? "\uFEFF" : "";
-        Files.writeString(directory.resolve("a.ini"), startDirectory + "role = coordinator\r\n# Zürich\r\n", charset);
-        Files.writeString(directory.resolve("a.json"), startDirectory + "{\r\n\"role\":\r\n\"coordinator\"\r\n}", charset);
+        Files.writeString(
+                directory.resolve("a.ini"),
+                startDirectory + "role = coordinator\r\n# Zürich\r\n",
+                charset);
+        Files.writeString(
+                directory.resolve("a.json"),
+                startDirectory + "{\r\n\"role\":\r\n\"coordinator\"\r\n}",
+                charset);
         assertThat(serve("--config", "a.ini")).contains(jar(COORDINATOR).toString());
         assertThat(serve("--config", "a.json")).contains(jar(COORDINATOR).toString());
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            a.ini  | [other]~role = coordinator                                      | false
-            a.ini  | role = coordinator~[server]~role = single                       | false
-            a.ini  | role=coordinator~[other]~role = single                          | true
-            a.ini  | api_key = my role = coordinator                                 | false
-            a.json | {"server": {"role": "single"}, "role": "coordinator"}           | false
-            a.json | {"server": {"api_key": "}", "role": "coordinator"}, "role": ""} | true
-            a.JSON | {"role": "coordinator", "server": {"port": 1}}                  | true
-            a.json | {"api_key": "a, role: coordinator"}                             | false
-            """)
-    void readsTheRoleAsTheServiceDoes(String name, String lines, boolean coordinator) throws Exception {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    a.ini  | [other]~role = coordinator                                      | false
+                    a.ini  | role = coordinator~[server]~role = single                       | false
+                    a.ini  | role=coordinator~[other]~role = single                          | true
+                    a.ini  | api_key = my role = coordinator                                 | false
+                    a.json | {"server": {"role": "single"}, "role": "coordinator"}           | false
+                    a.json | {"server": {"api_key": "}", "role": "coordinator"}, "role": ""} | true
+                    a.JSON | {"role": "coordinator", "server": {"port": 1}}                  | true
+                    a.json | {"api_key": "a, role: coordinator"}                             | false
+                    """)
+    void readsTheRoleAsTheServiceDoes(String name, String lines, boolean coordinator)
+            throws Exception {
         Files.writeString(directory.resolve(name), lines.replace('~', '\n'));
-        assertThat(serve("--config", name)).contains(jar(coordinator ? COORDINATOR : SHARD).toString());
+        assertThat(serve("--config", name))
+                .contains(jar(coordinator ? COORDINATOR : SHARD).toString());
     }
 
     @ParameterizedTest(name = "{0} MB")
-    @CsvSource({"1024,512,2048", "2048,512,2048", "8192,2048,2048", "24576,6144,3072", "524288,30720,65536"})
+    @CsvSource({
+        "1024,512,2048",
+        "2048,512,2048",
+        "8192,2048,2048",
+        "24576,6144,3072",
+        "524288,30720,65536"
+    })
     void sizesMemoryFromTheMachine(long machineMb, int heapMb, int directMb) throws Exception {
         setMachineMemory(machineMb);
-        assertThat(serve()).contains("-Xmx" + heapMb + "m", "-XX:MaxDirectMemorySize=" + directMb + "m");
+        assertThat(serve())
+                .contains("-Xmx" + heapMb + "m", "-XX:MaxDirectMemorySize=" + directMb + "m");
     }
 
     @ParameterizedTest(name = "{0}, {1} = {2}")
-    @CsvSource(delimiter = '|', textBlock = """
-            0::/               | memory.max                     | 4294967296          | 1024
-            0::/a/b            | a/b/memory.max                 | 4294967296          | 1024
-            0::/a/b            | a/memory.max                   | 4294967296          | 1024
-            0::/a/b            | other/memory.max               | 4294967296          | 6144
-            0::/a              | a/memory.max                   | max                 | 6144
-            0::/a              | a/memory.max                   | 68719476736         | 6144
-            4:memory:/a        | memory/a/memory.limit_in_bytes | 4294967296          | 1024
-            4:cpu,memory:/host | memory/memory.limit_in_bytes   | 4294967296          | 1024
-            4:memory:/         | memory/memory.limit_in_bytes   | 9223372036854771712 | 6144
-            """)
-    void respectsTheCgroupLimit(String cgroup, String limitFile, String limit, int heapMb) throws Exception {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    0::/               | memory.max                     | 4294967296          | 1024
+                    0::/a/b            | a/b/memory.max                 | 4294967296          | 1024
+                    0::/a/b            | a/memory.max                   | 4294967296          | 1024
+                    0::/a/b            | other/memory.max               | 4294967296          | 6144
+                    0::/a              | a/memory.max                   | max                 | 6144
+                    0::/a              | a/memory.max                   | 68719476736         | 6144
+                    4:memory:/a        | memory/a/memory.limit_in_bytes | 4294967296          | 1024
+                    4:cpu,memory:/host | memory/memory.limit_in_bytes   | 4294967296          | 1024
+                    4:memory:/         | memory/memory.limit_in_bytes   | 9223372036854771712 | 6144
+                    """)
+    void respectsTheCgroupLimit(String cgroup, String limitFile, String limit, int heapMb)
+            throws Exception {
         setMachineMemory(24_576);
         systemFile("self/cgroup", "9:pids:/\n" + cgroup);
         systemFile("fs/cgroup/" + limitFile, limit);
@@ -158,14 +246,21 @@ class LauncherIT {
     void theDemoAndTheBenchmarkKeepTheMinimumHeap() throws Exception {
         setMachineMemory(24_576);
         for (String command : List.of("demo", "bench")) {
-            assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).out).contains("-Xmx512m");
+            assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).out)
+                    .contains("-Xmx512m");
         }
     }
 
     @Test
     void setsNoHeapSizeIfTheUserSetsAPercentage() throws Exception {
-        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-XX:MaxRAMPercentage=40"), List.of("serve"));
-        assertThat(result.out).contains("-XX:MaxRAMPercentage=40").noneMatch(word -> word.startsWith("-Xmx"));
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of("LYNSE_JAVA_OPTS", "-XX:MaxRAMPercentage=40"),
+                        List.of("serve"));
+        assertThat(result.out)
+                .contains("-XX:MaxRAMPercentage=40")
+                .noneMatch(word -> word.startsWith("-Xmx"));
     }
 
     @Test
@@ -183,7 +278,8 @@ class LauncherIT {
         Path tool = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(tool), "script(1) is needed to open a pseudo-terminal");
         String command = "'" + home.resolve("bin/lynse") + "' serve </dev/null";
-        assertThat(run(tool, Map.of(), List.of("-qc", command, "/dev/null")).out).contains("-Dlynse.terminal=true");
+        assertThat(run(tool, Map.of(), List.of("-qc", command, "/dev/null")).out)
+                .contains("-Dlynse.terminal=true");
     }
 
     @Test
@@ -194,7 +290,11 @@ class LauncherIT {
 
     @Test
     void theUsersJvmOptionsComeLastAndWin() throws Exception {
-        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_JAVA_OPTS", "-Xmx2g -Dx=y"), List.of("serve"));
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of("LYNSE_JAVA_OPTS", "-Xmx2g -Dx=y"),
+                        List.of("serve"));
         assertThat(result.out).containsSubsequence("-Xmx512m", "-Xmx2g", "-Dx=y", "-jar");
     }
 
@@ -203,22 +303,39 @@ class LauncherIT {
         Path archive = startDirectory(SHARD).resolve("classes.jsa");
         Files.createDirectories(startDirectory(SHARD));
         Files.writeString(archive, "archive");
-        for (int seconds : new int[] {-60, 60}) { // the jar was replaced by a newer version, or by an older one
-            Files.setLastModifiedTime(archive, FileTime.fromMillis(Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000 * seconds));
+        // The jar was replaced by a newer version, or by an older one.
+        for (int seconds : new int[] {-60, 60}) {
+            Files.setLastModifiedTime(
+                    archive,
+                    FileTime.fromMillis(
+                            Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000 * seconds));
             RunResult other = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
-            assertThat(other.out).containsSubsequence("-jar", jar(SHARD).toString()).doesNotContain("-XX:SharedArchiveFile=" + archive);
+            assertThat(other.out)
+                    .containsSubsequence("-jar", jar(SHARD).toString())
+                    .doesNotContain("-XX:SharedArchiveFile=" + archive);
         }
 
         Files.setLastModifiedTime(archive, Files.getLastModifiedTime(jar(SHARD)));
-        RunResult prepared = run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
-        assertThat(prepared.out).containsSubsequence("-XX:SharedArchiveFile=" + archive, "-jar", startDirectory(SHARD).resolve("app.jar").toString(), "--port", "1");
-        assertThat(prepared.out.getLast()).as("the launcher is replaced by the JVM").isEqualTo("pid " + prepared.pid);
+        RunResult prepared =
+                run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
+        assertThat(prepared.out)
+                .containsSubsequence(
+                        "-XX:SharedArchiveFile=" + archive,
+                        "-jar",
+                        startDirectory(SHARD).resolve("app.jar").toString(),
+                        "--port",
+                        "1");
+        assertThat(prepared.out.getLast())
+                .as("the launcher is replaced by the JVM")
+                .isEqualTo("pid " + prepared.pid);
     }
 
     @Test
     void trainingRunIgnoresTheEnvironment() throws Exception {
         // A fake JDK that creates the same files as the real one.
-        script(jdk.resolve("bin/java"), """
+        script(
+                jdk.resolve("bin/java"),
+                """
                 for word in "$@"; do
                   echo "$word"
                   case $word in -XX:ArchiveClassesAtExit=*) echo archive >"${word#*=}" ;; esac
@@ -227,15 +344,33 @@ class LauncherIT {
                 done
                 echo "key ${LYNSE_API_KEY:-none}"
                 """);
-        RunResult result = run(home.resolve("bin/lynse"), Map.of("LYNSE_API_KEY", "secret"), List.of("prepare", COORDINATOR));
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of("LYNSE_API_KEY", "secret"),
+                        List.of("prepare", COORDINATOR));
         assertThat(result.code).as(result.err).isZero();
-        assertThat(Files.getLastModifiedTime(startDirectory(COORDINATOR).resolve("classes.jsa"))).isEqualTo(Files.getLastModifiedTime(jar(COORDINATOR)));
+        assertThat(Files.getLastModifiedTime(startDirectory(COORDINATOR).resolve("classes.jsa")))
+                .isEqualTo(Files.getLastModifiedTime(jar(COORDINATOR)));
         assertThat(Files.readAllLines(startDirectory(COORDINATOR).resolveSibling("start.log")))
-                .containsSubsequence("-jar", startDirectory(COORDINATOR).resolve("app.jar").toString(), "--role", "coordinator", "--metadata-wait-secs", "1", "key none");
+                .containsSubsequence(
+                        "-jar",
+                        startDirectory(COORDINATOR).resolve("app.jar").toString(),
+                        "--role",
+                        "coordinator",
+                        "--metadata-wait-secs",
+                        "1",
+                        "key none");
 
         run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(Files.readAllLines(startDirectory(SHARD).resolveSibling("start.log")))
-                .containsSubsequence("-cp", startDirectory(SHARD).resolve("app.jar").toString(), "io.lynse.shard.app.CdsTrainingRun", "--port", "0", "key none");
+                .containsSubsequence(
+                        "-cp",
+                        startDirectory(SHARD).resolve("app.jar").toString(),
+                        "io.lynse.shard.app.CdsTrainingRun",
+                        "--port",
+                        "0",
+                        "key none");
     }
 
     @Test
@@ -243,7 +378,8 @@ class LauncherIT {
         RunResult none = run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(none.code).isEqualTo(1);
         assertThat(none.err).contains("left no class archive", "start.log");
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err).contains("prepare takes", SHARD, COORDINATOR);
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err)
+                .contains("prepare takes", SHARD, COORDINATOR);
     }
 
     @Test
@@ -263,18 +399,30 @@ class LauncherIT {
         Files.writeString(other.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Files.createSymbolicLink(path.resolve("java"), other.resolve("bin/java"));
         Path usual = Files.createDirectories(directory.resolve("none/lib/jvm"));
-        RunResult none = run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", other.toString()), List.of("serve"));
+        RunResult none =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of("JAVA_HOME", other.toString()),
+                        List.of("serve"));
         assertThat(none.code).isEqualTo(1);
-        assertThat(none.err).contains("no JDK 25 found", "Install one", "temurin-25-jdk", "JAVA_HOME");
+        assertThat(none.err)
+                .contains("no JDK 25 found", "Install one", "temurin-25-jdk", "JAVA_HOME");
         assertThat(none.out).isEmpty();
 
         Files.createSymbolicLink(usual.resolve("whatever"), jdk);
-        assertThat(run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", other.toString()), List.of("serve")).out).contains("-Xmx512m");
+        assertThat(
+                        run(
+                                        home.resolve("bin/lynse"),
+                                        Map.of("JAVA_HOME", other.toString()),
+                                        List.of("serve"))
+                                .out)
+                .contains("-Xmx512m");
 
         Files.delete(usual.resolve("whatever"));
         Files.delete(path.resolve("java"));
         Files.createSymbolicLink(path.resolve("java"), jdk.resolve("bin/java"));
-        assertThat(run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", ""), List.of("serve")).out).contains("-Xmx512m");
+        assertThat(run(home.resolve("bin/lynse"), Map.of("JAVA_HOME", ""), List.of("serve")).out)
+                .contains("-Xmx512m");
     }
 
     @Test
@@ -282,8 +430,15 @@ class LauncherIT {
         Files.delete(jar(SHARD));
         RunResult result = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
         assertThat(result.code).isEqualTo(1);
-        assertThat(result.err).contains(SHARD + "-app.jar is not built yet", "mvn -q -DskipTests package");
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--role", "coordinator")).code).isZero();
+        assertThat(result.err)
+                .contains(SHARD + "-app.jar is not built yet", "mvn -q -DskipTests package");
+        assertThat(
+                        run(
+                                        home.resolve("bin/lynse"),
+                                        Map.of(),
+                                        List.of("serve", "--role", "coordinator"))
+                                .code)
+                .isZero();
     }
 
     @Test
@@ -296,14 +451,19 @@ class LauncherIT {
         Path source = home.resolve("lynse-engine/src/main/java/B.java");
         Files.createDirectories(source.getParent());
         Files.writeString(source, "class B {}");
-        Files.setLastModifiedTime(source, FileTime.fromMillis(System.currentTimeMillis() + 120_000));
+        Files.setLastModifiedTime(
+                source, FileTime.fromMillis(System.currentTimeMillis() + 120_000));
         RunResult stale = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(stale.err).isEqualTo("built by " + jdk + "\n");
-        assertThat(stale.out).contains("demo").anyMatch(line -> line.startsWith("Building the jars"));
+        assertThat(stale.out)
+                .contains("demo")
+                .anyMatch(line -> line.startsWith("Building the jars"));
         Files.delete(source);
 
         Files.delete(jar(SHARD));
-        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).err).as("serve never builds").contains("not built yet");
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).err)
+                .as("serve never builds")
+                .contains("not built yet");
         RunResult missing = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(missing.err).startsWith("built");
         assertThat(missing.out).contains("demo");
@@ -317,7 +477,9 @@ class LauncherIT {
 
         RunResult bench = run(home.resolve("bin/lynse"), Map.of(), List.of("bench", "engine"));
         assertThat(bench.err).contains("Building the jars", "," + BENCH + " -am package");
-        assertThat(bench.out).contains(jar(BENCH).toString(), "jdk.incubator.vector").noneMatch(line -> line.startsWith("Building"));
+        assertThat(bench.out)
+                .contains(jar(BENCH).toString(), "jdk.incubator.vector")
+                .noneMatch(line -> line.startsWith("Building"));
     }
 
     @Test
@@ -334,7 +496,11 @@ class LauncherIT {
 
     /** Returns the JVM's arguments. */
     private List<String> serve(String... flags) throws IOException, InterruptedException {
-        RunResult result = run(home.resolve("bin/lynse"), Map.of(), Stream.concat(Stream.of("serve"), Stream.of(flags)).toList());
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of(),
+                        Stream.concat(Stream.of("serve"), Stream.of(flags)).toList());
         assertThat(result.err).isEmpty();
         return result.out;
     }
@@ -352,19 +518,36 @@ class LauncherIT {
 
     record RunResult(int code, long pid, List<String> out, String err) {}
 
-    private RunResult run(Path launcher, Map<String, String> environment, List<String> arguments) throws IOException, InterruptedException {
+    private RunResult run(Path launcher, Map<String, String> environment, List<String> arguments)
+            throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(launcher.toString());
         command.addAll(arguments);
         Path out = directory.resolve("out.txt");
         Path err = directory.resolve("err.txt");
-        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectOutput(out.toFile()).redirectError(err.toFile());
+        var builder =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectOutput(out.toFile())
+                        .redirectError(err.toFile());
         builder.environment().clear();
-        builder.environment().putAll(Map.of("PATH", path.toString(), "HOME", directory.resolve("none").toString(), "JAVA_HOME", jdk.toString()));
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "PATH",
+                                path.toString(),
+                                "HOME",
+                                directory.resolve("none").toString(),
+                                "JAVA_HOME",
+                                jdk.toString()));
         builder.environment().putAll(environment);
         Process process = builder.start();
         int code = process.waitFor();
-        return new RunResult(code, process.pid(), Files.readAllLines(out, StandardCharsets.UTF_8), Files.readString(err));
+        return new RunResult(
+                code,
+                process.pid(),
+                Files.readAllLines(out, StandardCharsets.UTF_8),
+                Files.readString(err));
     }
 
     private Path jar(String module) {
@@ -382,7 +565,10 @@ class LauncherIT {
     }
 
     private static Path which(String tool) {
-        return Stream.of("/usr/bin", "/bin").map(directory -> Path.of(directory, tool)).filter(Files::isExecutable).findFirst()
+        return Stream.of("/usr/bin", "/bin")
+                .map(directory -> Path.of(directory, tool))
+                .filter(Files::isExecutable)
+                .findFirst()
                 .orElseThrow(() -> new IllegalStateException(tool + " is not installed"));
     }
 }

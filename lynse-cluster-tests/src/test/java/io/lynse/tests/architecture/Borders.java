@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.lang.ArchRule;
+
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +20,12 @@ final class Borders {
     private static final String[] SPRING = {"org.springframework.."};
     private static final String[] GRPC = {"io.grpc.."};
     private static final String[] HTTP = {
-        "jakarta.servlet..", "jakarta.ws.rs..", "java.net.http..", "com.sun.net.httpserver..", "org.apache.catalina..", "org.apache.tomcat.."
+        "jakarta.servlet..",
+        "jakarta.ws.rs..",
+        "java.net.http..",
+        "com.sun.net.httpserver..",
+        "org.apache.catalina..",
+        "org.apache.tomcat.."
     };
 
     private final Layout layout;
@@ -55,75 +61,212 @@ final class Borders {
     }
 
     private Border module(String module, String offender) {
-        ArchRule rule = classes().that().resideInAPackage(layout.packagesUnder(module)).should(Conditions.dependOnlyOnModules(layout, Layout.allowedDependencies(module)));
+        ArchRule rule =
+                classes()
+                        .that()
+                        .resideInAPackage(layout.packagesUnder(module))
+                        .should(
+                                Conditions.dependOnlyOnModules(
+                                        layout, Layout.allowedDependencies(module)));
         return new Border(module + " depends only on the modules below it", rule, offender);
     }
 
     private List<Border> libraries() {
         return List.of(
-                new Border("storage does not use Spring", mustNotUse("storage", SPRING), "StorageWithSpring"),
-                new Border("storage does not use gRPC", mustNotUse("storage", GRPC), "StorageWithGrpc"),
-                new Border("storage does not use vectors, indexes or queries",
-                        noClasses().that().resideInAPackage(layout.packagesUnder("storage")).should().dependOnClassesThat(
-                                nameMatching(".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
+                new Border(
+                        "storage does not use Spring",
+                        mustNotUse("storage", SPRING),
+                        "StorageWithSpring"),
+                new Border(
+                        "storage does not use gRPC",
+                        mustNotUse("storage", GRPC),
+                        "StorageWithGrpc"),
+                new Border(
+                        "storage does not use vectors, indexes or queries",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("storage"))
+                                .should()
+                                .dependOnClassesThat(
+                                        nameMatching(
+                                                ".*\\.model\\.(Vectors|RowBatch|ElementType|Metric|Index\\w*|Query|Hits)(\\$.*)?")),
                         "StorageWithVectors"),
-                new Border("the engine does not use Spring", mustNotUse("engine", SPRING), "EngineWithSpring"),
-                new Border("the engine does not use gRPC", mustNotUse("engine", GRPC), "EngineWithGrpc"),
-                new Border("the engine does not use HTTP", mustNotUse("engine", HTTP), "EngineWithHttp"),
-                new Border("the model does not use Spring", mustNotUse("model", SPRING), "WordWithSpring"),
-                new Border("the model does no network or file I/O",
-                        mustNotUse("model", "java.net..", "java.nio.file..", "java.nio.channels..", "io.grpc.."), "WordWithFile"),
-                new Border("only the app, http and grpc packages of a service use Spring", onlyEdgesUseSpring(), "FeatureWithSpring"),
-                new Border("only the engine uses Lucene", onlyIn("org.apache.lucene..", "engine", "bench.baseline"), "ShardWithLucene"),
-                new Border("only the metadata module uses the bucket hash library", onlyIn("org.bouncycastle..", "metadata"), "CoordinatorWithBouncyCastle"),
-                new Border("only the metadata owners use Raft", onlyIn("org.apache.ratis..", "shard.metadata"), "CoordinatorWithRaft"),
-                new Border("only the prober and the application wiring use circuit breakers",
-                        onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"), "WriteWithBreaker"),
-                new Border("the CLI uses only the JDK for HTTP",
-                        classes().that().resideInAPackage(layout.packagesUnder("cli")).should().onlyDependOnClassesThat(resideInAnyPackage(
-                                "java..", "jdk.incubator.vector..", "picocli..", "tools.jackson..", "com.fasterxml.jackson.annotation..",
-                                "org.jspecify..", layout.packagesUnder("cli"), layout.packagesUnder("model"), layout.packagesUnder("error"), layout.packagesUnder("wire"))),
+                new Border(
+                        "the engine does not use Spring",
+                        mustNotUse("engine", SPRING),
+                        "EngineWithSpring"),
+                new Border(
+                        "the engine does not use gRPC",
+                        mustNotUse("engine", GRPC),
+                        "EngineWithGrpc"),
+                new Border(
+                        "the engine does not use HTTP",
+                        mustNotUse("engine", HTTP),
+                        "EngineWithHttp"),
+                new Border(
+                        "the model does not use Spring",
+                        mustNotUse("model", SPRING),
+                        "WordWithSpring"),
+                new Border(
+                        "the model does no network or file I/O",
+                        mustNotUse(
+                                "model",
+                                "java.net..",
+                                "java.nio.file..",
+                                "java.nio.channels..",
+                                "io.grpc.."),
+                        "WordWithFile"),
+                new Border(
+                        "only the app, http and grpc packages of a service use Spring",
+                        onlyEdgesUseSpring(),
+                        "FeatureWithSpring"),
+                new Border(
+                        "only the engine uses Lucene",
+                        onlyIn("org.apache.lucene..", "engine", "bench.baseline"),
+                        "ShardWithLucene"),
+                new Border(
+                        "only the metadata module uses the bucket hash library",
+                        onlyIn("org.bouncycastle..", "metadata"),
+                        "CoordinatorWithBouncyCastle"),
+                new Border(
+                        "only the metadata owners use Raft",
+                        onlyIn("org.apache.ratis..", "shard.metadata"),
+                        "CoordinatorWithRaft"),
+                new Border(
+                        "only the prober and the application wiring use circuit breakers",
+                        onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"),
+                        "WriteWithBreaker"),
+                new Border(
+                        "the CLI uses only the JDK for HTTP",
+                        classes()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("cli"))
+                                .should()
+                                .onlyDependOnClassesThat(
+                                        resideInAnyPackage(
+                                                "java..",
+                                                "jdk.incubator.vector..",
+                                                "picocli..",
+                                                "tools.jackson..",
+                                                "com.fasterxml.jackson.annotation..",
+                                                "org.jspecify..",
+                                                layout.packagesUnder("cli"),
+                                                layout.packagesUnder("model"),
+                                                layout.packagesUnder("error"),
+                                                layout.packagesUnder("wire"))),
                         "CommandWithGrpc"));
     }
 
-    /** The metadata state machine must be deterministic, so that every owner reaches the same image. */
+    /**
+     * The metadata state machine must be deterministic, so that every owner reaches the same image.
+     */
     private List<Border> purity() {
         return List.of(
-                new Border("metadata is pure: records, collections and one hash",
-                        classes().that().resideInAPackage(layout.packagesUnder("metadata")).should().onlyDependOnClassesThat(
-                                resideInAnyPackage("java.lang..", "java.util", "java.util.function", "java.util.stream", "java.nio", "java.nio.charset",
-                                        "java.math", "java.time", "com.google.protobuf..", "org.bouncycastle.crypto..", "org.bouncycastle.util..",
-                                        "org.jspecify..", layout.packagesUnder("metadata"), layout.packagesUnder("model"), layout.packagesUnder("error"), layout.packagesUnder("wire"))),
+                new Border(
+                        "metadata is pure: records, collections and one hash",
+                        classes()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("metadata"))
+                                .should()
+                                .onlyDependOnClassesThat(
+                                        resideInAnyPackage(
+                                                "java.lang..",
+                                                "java.util",
+                                                "java.util.function",
+                                                "java.util.stream",
+                                                "java.nio",
+                                                "java.nio.charset",
+                                                "java.math",
+                                                "java.time",
+                                                "com.google.protobuf..",
+                                                "org.bouncycastle.crypto..",
+                                                "org.bouncycastle.util..",
+                                                "org.jspecify..",
+                                                layout.packagesUnder("metadata"),
+                                                layout.packagesUnder("model"),
+                                                layout.packagesUnder("error"),
+                                                layout.packagesUnder("wire"))),
                         "MetadataWithFile"),
-                new Border("metadata reads no clock",
-                        noClasses().that().resideInAPackage(layout.packagesUnder("metadata"))
-                                .should().callMethod(System.class, "currentTimeMillis")
-                                .orShould().callMethod(System.class, "nanoTime")
-                                .orShould().callMethod(Instant.class, "now")
-                                .orShould().dependOnClassesThat().areAssignableTo(Clock.class)
-                                .orShould().dependOnClassesThat().areAssignableTo(Thread.class),
+                new Border(
+                        "metadata reads no clock",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("metadata"))
+                                .should()
+                                .callMethod(System.class, "currentTimeMillis")
+                                .orShould()
+                                .callMethod(System.class, "nanoTime")
+                                .orShould()
+                                .callMethod(Instant.class, "now")
+                                .orShould()
+                                .dependOnClassesThat()
+                                .areAssignableTo(Clock.class)
+                                .orShould()
+                                .dependOnClassesThat()
+                                .areAssignableTo(Thread.class),
                         "MetadataWithClock"),
-                new Border("metadata draws no random numbers",
-                        noClasses().that().resideInAPackage(layout.packagesUnder("metadata"))
-                                .should().dependOnClassesThat().areAssignableTo(java.util.random.RandomGenerator.class)
-                                .orShould().callMethod(Math.class, "random")
-                                .orShould().callMethod(UUID.class, "randomUUID"),
+                new Border(
+                        "metadata draws no random numbers",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("metadata"))
+                                .should()
+                                .dependOnClassesThat()
+                                .areAssignableTo(java.util.random.RandomGenerator.class)
+                                .orShould()
+                                .callMethod(Math.class, "random")
+                                .orShould()
+                                .callMethod(UUID.class, "randomUUID"),
                         "MetadataWithRandom"));
     }
 
-    /** Generated protobuf messages are confined to the wire mapping, the log's readers and writers, and the calls between nodes. The public HTTP API and the CLI use only records and JSON. */
+    /**
+     * Generated protobuf messages are confined to the wire mapping, the log's readers and writers,
+     * and the calls between nodes. The public HTTP API and the CLI use only records and JSON.
+     */
     private List<Border> wire() {
         return List.of(
-                new Border("the model does not use protobuf messages", usesNoProtobuf("model"), "WordWithMessage"),
-                new Border("the public HTTP API does not use protobuf messages", usesNoProtobuf("http"), "RouteWithMessage"),
-                new Border("the CLI does not use protobuf messages", usesNoProtobuf("cli"), "CommandWithMessage"),
-                new Border("in the coordinator, only the shard client uses protobuf messages",
-                        noClasses().that().resideInAPackage(layout.packagesUnder("coordinator")).and().resideOutsideOfPackage(layout.packagesUnder("coordinator.shardclient"))
-                                .should().dependOnClassesThat().resideInAPackage(layout.packagesUnder("wire.v1")), "CoordinatorWithMessage"),
-                new Border("channels, stubs and servers stay at the edges of a service",
-                        noClasses().that().resideInAnyPackage(layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
-                                .and().resideOutsideOfPackages("..shard.grpc..", "..shard.metadata..", "..coordinator.shardclient..", "..app..")
-                                .should().dependOnClassesThat().resideInAnyPackage(GRPC), "FeatureWithGrpc"));
+                new Border(
+                        "the model does not use protobuf messages",
+                        usesNoProtobuf("model"),
+                        "WordWithMessage"),
+                new Border(
+                        "the public HTTP API does not use protobuf messages",
+                        usesNoProtobuf("http"),
+                        "RouteWithMessage"),
+                new Border(
+                        "the CLI does not use protobuf messages",
+                        usesNoProtobuf("cli"),
+                        "CommandWithMessage"),
+                new Border(
+                        "in the coordinator, only the shard client uses protobuf messages",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(layout.packagesUnder("coordinator"))
+                                .and()
+                                .resideOutsideOfPackage(
+                                        layout.packagesUnder("coordinator.shardclient"))
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAPackage(layout.packagesUnder("wire.v1")),
+                        "CoordinatorWithMessage"),
+                new Border(
+                        "channels, stubs and servers stay at the edges of a service",
+                        noClasses()
+                                .that()
+                                .resideInAnyPackage(
+                                        layout.packagesUnder("shard"),
+                                        layout.packagesUnder("coordinator"))
+                                .and()
+                                .resideOutsideOfPackages(
+                                        "..shard.grpc..",
+                                        "..shard.metadata..",
+                                        "..coordinator.shardclient..",
+                                        "..app..")
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(GRPC),
+                        "FeatureWithGrpc"));
     }
 
     private ArchRule usesNoProtobuf(String module) {
@@ -132,60 +275,131 @@ final class Borders {
 
     private List<Border> features() {
         return List.of(
-                new Border("replication depends on storage, not on the engine", replicationAvoidsEngine(), "ReplicationKnowsEngine"),
+                new Border(
+                        "replication depends on storage, not on the engine",
+                        replicationAvoidsEngine(),
+                        "ReplicationKnowsEngine"),
                 acyclic("storage", "StorageCycle"),
                 acyclic("engine", "Circle"),
                 acyclic("http", "Loop"),
                 acyclic("shard", "Round"),
                 acyclic("coordinator", "Orbit"),
-                new Border("a feature does not use the internals of another feature",
-                        classes().that().resideInAPackage(layout.root() + "..").should(Conditions.notUseOtherFeaturesInternals(layout)), "PriesIntoRaft"),
-                new Border("engine features do not depend on the Engine facade",
-                        noClasses().that().resideInAPackage(layout.root() + ".engine.*..")
-                                .should().dependOnClassesThat(nameMatching(".*\\.engine\\.Engine")), "FeatureCallsFront"));
+                new Border(
+                        "a feature does not use the internals of another feature",
+                        classes()
+                                .that()
+                                .resideInAPackage(layout.root() + "..")
+                                .should(Conditions.notUseOtherFeaturesInternals(layout)),
+                        "PriesIntoRaft"),
+                new Border(
+                        "engine features do not depend on the Engine facade",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(layout.root() + ".engine.*..")
+                                .should()
+                                .dependOnClassesThat(nameMatching(".*\\.engine\\.Engine")),
+                        "FeatureCallsFront"));
     }
 
     private ArchRule replicationAvoidsEngine() {
-        return noClasses().that()
-                .resideInAnyPackage(layout.packagesUnder("shard.replication"), layout.packagesUnder("shard.replica"), layout.packagesUnder("shard.snapshot"))
-                .or(nameMatching(".*\\.shard\\.grpc\\.(ReplicationService|PeerCalls|FilesService|FileCalls)(\\$.*)?"))
-                .should().dependOnClassesThat().resideInAPackage(layout.packagesUnder("engine"));
+        return noClasses()
+                .that()
+                .resideInAnyPackage(
+                        layout.packagesUnder("shard.replication"),
+                        layout.packagesUnder("shard.replica"),
+                        layout.packagesUnder("shard.snapshot"))
+                .or(
+                        nameMatching(
+                                ".*\\.shard\\.grpc\\.(ReplicationService|PeerCalls|FilesService|FileCalls)(\\$.*)?"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(layout.packagesUnder("engine"));
     }
 
     private Border acyclic(String module, String offender) {
-        return new Border("the features of " + module + " form no cycle",
-                slices().matching(layout.root() + "." + module + ".(*)..").should().beFreeOfCycles(), offender);
+        return new Border(
+                "the features of " + module + " form no cycle",
+                slices().matching(layout.root() + "." + module + ".(*)..")
+                        .should()
+                        .beFreeOfCycles(),
+                offender);
     }
 
     private List<Border> conventions() {
         String allPackages = layout.root() + "..";
         return List.of(
-                new Border("every package has a package-info and is @NullMarked",
-                        classes().that().resideInAPackage(allPackages).and().resideOutsideOfPackage(layout.packagesUnder("wire.v1"))
-                                .should(Conditions.beInNullMarkedPackage()), "NoPackageInfo"),
-                new Border("no class is named Util, Helper or Manager",
-                        noClasses().that().resideInAPackage(allPackages)
-                                .should().haveSimpleNameEndingWith("Utils").orShould().haveSimpleNameEndingWith("Util")
-                                .orShould().haveSimpleNameEndingWith("Helper").orShould().haveSimpleNameEndingWith("Helpers")
-                                .orShould().haveSimpleNameEndingWith("Manager"), "RowHelper"),
-                new Border("no package is named util, helper, common or misc",
-                        noClasses().that().resideInAPackage(allPackages)
-                                .should().resideInAnyPackage("..util..", "..utils..", "..helper..", "..helpers..", "..common..", "..misc.."), "Leftover"));
+                new Border(
+                        "every package has a package-info and is @NullMarked",
+                        classes()
+                                .that()
+                                .resideInAPackage(allPackages)
+                                .and()
+                                .resideOutsideOfPackage(layout.packagesUnder("wire.v1"))
+                                .should(Conditions.beInNullMarkedPackage()),
+                        "NoPackageInfo"),
+                new Border(
+                        "no class is named Util, Helper or Manager",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(allPackages)
+                                .should()
+                                .haveSimpleNameEndingWith("Utils")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Util")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Helper")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Helpers")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Manager"),
+                        "RowHelper"),
+                new Border(
+                        "no package is named util, helper, common or misc",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(allPackages)
+                                .should()
+                                .resideInAnyPackage(
+                                        "..util..",
+                                        "..utils..",
+                                        "..helper..",
+                                        "..helpers..",
+                                        "..common..",
+                                        "..misc.."),
+                        "Leftover"));
     }
 
     private ArchRule mustNotUse(String module, String... packages) {
-        return noClasses().that().resideInAPackage(layout.packagesUnder(module)).should().dependOnClassesThat().resideInAnyPackage(packages);
+        return noClasses()
+                .that()
+                .resideInAPackage(layout.packagesUnder(module))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(packages);
     }
 
     private ArchRule onlyEdgesUseSpring() {
-        return noClasses().that().resideInAnyPackage(layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
-                .and().resideOutsideOfPackages("..app..", "..http..", "..grpc..")
-                .should().dependOnClassesThat().resideInAnyPackage(SPRING);
+        return noClasses()
+                .that()
+                .resideInAnyPackage(
+                        layout.packagesUnder("shard"), layout.packagesUnder("coordinator"))
+                .and()
+                .resideOutsideOfPackages("..app..", "..http..", "..grpc..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(SPRING);
     }
 
     private ArchRule onlyIn(String library, String... allowedPackages) {
-        String[] packages = List.of(allowedPackages).stream().map(layout::packagesUnder).toArray(String[]::new);
-        return noClasses().that().resideInAPackage(layout.root() + "..").and().resideOutsideOfPackages(packages)
-                .should().dependOnClassesThat().resideInAPackage(library);
+        String[] packages =
+                List.of(allowedPackages).stream().map(layout::packagesUnder).toArray(String[]::new);
+        return noClasses()
+                .that()
+                .resideInAPackage(layout.root() + "..")
+                .and()
+                .resideOutsideOfPackages(packages)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(library);
     }
 }

@@ -6,10 +6,12 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+
+import org.jspecify.annotations.NullMarked;
+
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.jspecify.annotations.NullMarked;
 
 /** Custom ArchUnit conditions. */
 final class Conditions {
@@ -17,24 +19,32 @@ final class Conditions {
     private Conditions() {}
 
     static ArchCondition<JavaClass> dependOnlyOnModules(Layout layout, Set<String> allowed) {
-        return noDependency("depend only on " + allowed + " among our other modules", dependency -> {
-            Optional<String> from = layout.module(dependency.getOriginClass());
-            Optional<String> to = layout.module(dependency.getTargetClass());
-            return to.isPresent() && !to.equals(from) && !allowed.contains(to.get()) && !layout.inProto(dependency.getTargetClass());
-        });
+        return noDependency(
+                "depend only on " + allowed + " among our other modules",
+                dependency -> {
+                    Optional<String> from = layout.module(dependency.getOriginClass());
+                    Optional<String> to = layout.module(dependency.getTargetClass());
+                    return to.isPresent()
+                            && !to.equals(from)
+                            && !allowed.contains(to.get())
+                            && !layout.inProto(dependency.getTargetClass());
+                });
     }
 
     /** The {@code app} package is exempt, because it constructs the objects of every feature. */
     static ArchCondition<JavaClass> notUseOtherFeaturesInternals(Layout layout) {
-        return noDependency("not use another feature's internal packages", dependency -> {
-            JavaClass from = dependency.getOriginClass();
-            JavaClass to = dependency.getTargetClass();
-            if (!layout.isInternal(to)) return false;
-            boolean sameModule = layout.module(from).equals(layout.module(to));
-            boolean sameFeature = sameModule && layout.feature(from).equals(layout.feature(to));
-            boolean wiring = sameModule && layout.feature(from).equals(Optional.of("app"));
-            return !sameFeature && !wiring;
-        });
+        return noDependency(
+                "not use another feature's internal packages",
+                dependency -> {
+                    JavaClass from = dependency.getOriginClass();
+                    JavaClass to = dependency.getTargetClass();
+                    if (!layout.isInternal(to)) return false;
+                    boolean sameModule = layout.module(from).equals(layout.module(to));
+                    boolean sameFeature =
+                            sameModule && layout.feature(from).equals(layout.feature(to));
+                    boolean wiring = sameModule && layout.feature(from).equals(Optional.of("app"));
+                    return !sameFeature && !wiring;
+                });
     }
 
     static ArchCondition<JavaClass> beInNullMarkedPackage() {
@@ -43,18 +53,27 @@ final class Conditions {
             public void check(JavaClass type, ConditionEvents events) {
                 JavaPackage javaPackage = type.getPackage();
                 boolean marked = javaPackage.isAnnotatedWith(NullMarked.class);
-                events.add(new SimpleConditionEvent(type, marked, type.getName() + " is in a package that is not @NullMarked"));
+                events.add(
+                        new SimpleConditionEvent(
+                                type,
+                                marked,
+                                type.getName() + " is in a package that is not @NullMarked"));
             }
         };
     }
 
-    private static ArchCondition<JavaClass> noDependency(String description, Predicate<Dependency> forbidden) {
+    private static ArchCondition<JavaClass> noDependency(
+            String description, Predicate<Dependency> forbidden) {
         return new ArchCondition<>(description) {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
                 type.getDirectDependenciesFromSelf().stream()
                         .filter(forbidden)
-                        .forEach(each -> events.add(SimpleConditionEvent.violated(each, each.getDescription())));
+                        .forEach(
+                                each ->
+                                        events.add(
+                                                SimpleConditionEvent.violated(
+                                                        each, each.getDescription())));
             }
         };
     }

@@ -2,13 +2,17 @@ package io.lynse.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
 
-/** Maven itself may run on an older JDK. Checks that the toolchain gives the compiler and the tests the right one. */
+/**
+ * Maven itself may run on an older JDK. Checks that the toolchain gives the compiler and the tests
+ * the right one.
+ */
 class JdkVersionTest {
 
     @Test
@@ -18,11 +22,15 @@ class JdkVersionTest {
 
     @Test
     void classesAreCompiledForJdk25() throws IOException {
-        try (InputStream file = Objects.requireNonNull(JdkVersionTest.class.getResourceAsStream("JdkVersionTest.class"));
+        try (InputStream file =
+                        Objects.requireNonNull(
+                                JdkVersionTest.class.getResourceAsStream("JdkVersionTest.class"));
                 var in = new DataInputStream(file)) {
             in.skipNBytes(6);
 
-            assertThat(in.readUnsignedShort()).as("major version of the class file").isEqualTo(25 + 44);
+            assertThat(in.readUnsignedShort())
+                    .as("major version of the class file")
+                    .isEqualTo(25 + 44);
         }
     }
 }

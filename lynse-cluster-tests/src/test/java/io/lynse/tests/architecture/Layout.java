@@ -1,53 +1,80 @@
 package io.lynse.tests.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Interprets a package name as {@code root.module.feature.internal}. The root is {@code io.lynse} for production code and another package for the sample violations, so the same rules can run on both. */
+/**
+ * Interprets a package name as {@code root.module.feature.internal}. The root is {@code io.lynse}
+ * for production code and another package for the sample violations, so the same rules can run on
+ * both.
+ */
 record Layout(String root) {
 
-    /** The packages that every module may use: the types that both services share, and request memory. */
+    /**
+     * The packages that every module may use: the types that both services share, and request
+     * memory.
+     */
     static final Set<String> PROTO = Set.of("model", "error", "wire", "memory");
 
-    /** Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are built by a collection's merges, traversed by searches, and reported in the index status. */
+    /**
+     * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are
+     * built by a collection's merges, traversed by searches, and reported in the index status.
+     */
     private static final Set<String> SHARED = Set.of("engine.index.kernels", "engine.index.hnsw");
 
-    /** The modules that each module may depend on, in addition to itself and the {@link #PROTO} packages. */
-    private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
-            Map.entry("model", Set.of()),
-            Map.entry("error", Set.of()),
-            Map.entry("wire", Set.of()),
-            Map.entry("memory", Set.of()),
-            Map.entry("metadata", Set.of()),
-            Map.entry("storage", Set.of()),
-            Map.entry("engine", Set.of("storage")),
-            Map.entry("http", Set.of()),
-            Map.entry("shard", Set.of("metadata", "storage", "engine", "http")),
-            Map.entry("coordinator", Set.of("metadata", "http")),
-            Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
-            Map.entry("cli", Set.of()));
+    /**
+     * The modules that each module may depend on, in addition to itself and the {@link #PROTO}
+     * packages.
+     */
+    private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES =
+            Map.ofEntries(
+                    Map.entry("model", Set.of()),
+                    Map.entry("error", Set.of()),
+                    Map.entry("wire", Set.of()),
+                    Map.entry("memory", Set.of()),
+                    Map.entry("metadata", Set.of()),
+                    Map.entry("storage", Set.of()),
+                    Map.entry("engine", Set.of("storage")),
+                    Map.entry("http", Set.of()),
+                    Map.entry("shard", Set.of("metadata", "storage", "engine", "http")),
+                    Map.entry("coordinator", Set.of("metadata", "http")),
+                    Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
+                    Map.entry("cli", Set.of()));
 
     static Set<String> allowedDependencies(String module) {
         return Objects.requireNonNull(ALLOWED_DEPENDENCIES.get(module), module);
     }
 
-    /** Returns {@code engine} for {@code root.engine.log.LogEntry}, or empty for a class outside the root. */
+    /**
+     * Returns {@code engine} for {@code root.engine.log.LogEntry}, or empty for a class outside the
+     * root.
+     */
     Optional<String> module(JavaClass type) {
         return part(type, 0);
     }
 
-    /** Returns {@code log} for {@code root.engine.log.LogEntry}, or empty for a class in a module's root package. */
+    /**
+     * Returns {@code log} for {@code root.engine.log.LogEntry}, or empty for a class in a module's
+     * root package.
+     */
     Optional<String> feature(JavaClass type) {
         return part(type, 1);
     }
 
-    /** Returns whether a class is private to its feature, such as {@code root.shard.metadata.raft.Transport}. */
+    /**
+     * Returns whether a class is private to its feature, such as {@code
+     * root.shard.metadata.raft.Transport}.
+     */
     boolean isInternal(JavaClass type) {
-        return part(type, 2).isPresent() && !inProto(type) && SHARED.stream().noneMatch(path -> type.getPackageName().equals(root + "." + path));
+        return part(type, 2).isPresent()
+                && !inProto(type)
+                && SHARED.stream()
+                        .noneMatch(path -> type.getPackageName().equals(root + "." + path));
     }
 
     boolean inProto(JavaClass type) {
@@ -65,7 +92,8 @@ record Layout(String root) {
 
     private Optional<String> part(JavaClass type, int index) {
         if (!type.getPackageName().startsWith(root + ".")) return Optional.empty();
-        List<String> parts = List.of(type.getPackageName().substring(root.length() + 1).split("\\."));
+        List<String> parts =
+                List.of(type.getPackageName().substring(root.length() + 1).split("\\."));
         return index < parts.size() ? Optional.of(parts.get(index)) : Optional.empty();
     }
 }

@@ -1,4 +1,7 @@
-/** Dependency rules between modules and packages. Each rule is checked on the production code and on a sample violation. */
+/**
+ * Dependency rules between modules and packages. Each rule is checked on the production code and on
+ * a sample violation.
+ */
 @NullMarked
 package io.lynse.tests.architecture;
 

@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.lynse.testkit.process.Repository;
-import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -22,7 +17,18 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
-/** Checks that the table in the chart's README matches values.yaml and its comments. A mapping without a comment is a section, and every other entry is a table row. */
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Checks that the table in the chart's README matches values.yaml and its comments. A mapping
+ * without a comment is a section, and every other entry is a table row.
+ */
 class ChartReadmeTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -33,32 +39,56 @@ class ChartReadmeTest {
     void readmeTableMatchesValuesFile() throws IOException {
         String actual = Files.readString(README);
         String expected = actual.substring(0, actual.indexOf(HEADING)) + HEADING + table();
-        Path proposal = Files.writeString(Files.createDirectories(Repository.root().resolve("lynse-cluster-tests/target")).resolve("chart-README.md"), expected);
+        Path proposal =
+                Files.writeString(
+                        Files.createDirectories(
+                                        Repository.root().resolve("lynse-cluster-tests/target"))
+                                .resolve("chart-README.md"),
+                        expected);
         assertThat(actual).as("copy %s over %s", proposal, README).isEqualTo(expected);
     }
 
     private static String table() throws IOException {
         var options = new LoaderOptions();
         options.setProcessComments(true);
-        Node root = new Yaml(options).compose(new StringReader(Files.readString(Helm.CHART.resolve("values.yaml"))));
+        Node root =
+                new Yaml(options)
+                        .compose(
+                                new StringReader(
+                                        Files.readString(Helm.CHART.resolve("values.yaml"))));
         var rows = new ArrayList<String>();
         addRows("", (MappingNode) root, rows);
         return "| value | default | meaning |\n|---|---|---|\n" + String.join("", rows);
     }
 
-    private static void addRows(String prefix, MappingNode mapping, List<String> rows) throws JsonProcessingException {
+    private static void addRows(String prefix, MappingNode mapping, List<String> rows)
+            throws JsonProcessingException {
         for (NodeTuple entry : mapping.getValue()) {
             String name = prefix + ((ScalarNode) entry.getKeyNode()).getValue();
             String comment = comment(entry.getKeyNode());
-            if (comment != null) rows.add("| `%s` | `%s` | %s |\n".formatted(name, JSON.writeValueAsString(new Values().of(entry.getValueNode())), comment.replace("|", "\\|")));
-            else if (entry.getValueNode() instanceof MappingNode section) addRows(name + ".", section, rows);
-            else throw new AssertionError("values.yaml has no comment for " + name);
+            if (comment != null) {
+                rows.add(
+                        "| `%s` | `%s` | %s |\n"
+                                .formatted(
+                                        name,
+                                        JSON.writeValueAsString(
+                                                new Values().of(entry.getValueNode())),
+                                        comment.replace("|", "\\|")));
+            } else if (entry.getValueNode() instanceof MappingNode section) {
+                addRows(name + ".", section, rows);
+            } else {
+                throw new AssertionError("values.yaml has no comment for " + name);
+            }
         }
     }
 
     private static @Nullable String comment(Node key) {
         if (key.getBlockComments() == null) return null;
-        String text = key.getBlockComments().stream().map(line -> line.getValue().strip()).filter(line -> !line.isEmpty()).collect(Collectors.joining(" "));
+        String text =
+                key.getBlockComments().stream()
+                        .map(line -> line.getValue().strip())
+                        .filter(line -> !line.isEmpty())
+                        .collect(Collectors.joining(" "));
         return text.isEmpty() ? null : text;
     }
 

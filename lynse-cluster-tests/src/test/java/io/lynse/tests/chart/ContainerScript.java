@@ -3,6 +3,7 @@ package io.lynse.tests.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the command of a rendered container on this machine, with shell scripts in place of the image's programs. */
+/**
+ * Runs the command of a rendered container on this machine, with shell scripts in place of the
+ * image's programs.
+ */
 final class ContainerScript {
 
     private ContainerScript() {}
@@ -23,17 +27,29 @@ final class ContainerScript {
      * @param fakePrograms shell scripts by program name
      */
     static List<String> run(
-            JsonNode container, Map<String, String> environment, Map<String, String> fakePrograms, Path directory)
+            JsonNode container,
+            Map<String, String> environment,
+            Map<String, String> fakePrograms,
+            Path directory)
             throws IOException, InterruptedException {
         for (var program : fakePrograms.entrySet()) {
-            Path file = Files.writeString(directory.resolve(program.getKey()), "#!/bin/sh\n" + program.getValue());
+            Path file =
+                    Files.writeString(
+                            directory.resolve(program.getKey()),
+                            "#!/bin/sh\n" + program.getValue());
             assertThat(file.toFile().setExecutable(true)).isTrue();
         }
-        List<String> command = Stream.of("command", "args")
-                .flatMap(field -> container.path(field).valueStream()).map(JsonNode::asText).toList();
+        List<String> command =
+                Stream.of("command", "args")
+                        .flatMap(field -> container.path(field).valueStream())
+                        .map(JsonNode::asText)
+                        .toList();
         assertThat(command).as("the container's command").isNotEmpty();
         Path output = directory.resolve("output");
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        var builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
         builder.environment().putAll(environment);
         builder.environment().put("PATH", directory + File.pathSeparator + System.getenv("PATH"));
         Process process = builder.start();

@@ -3,6 +3,7 @@ package io.lynse.tests.chart;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lynse.testkit.process.Repository;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,19 +23,38 @@ record Helm(Path program) {
 
     static final Path CHART = Repository.root().resolve("helm/lynse");
 
-    /** Rendered output, cached by command. Many tests render the same values, and the chart does not change during a run. */
+    /**
+     * Rendered output, cached by command. Many tests render the same values, and the chart does not
+     * change during a run.
+     */
     private static final Map<List<String>, Result> TEMPLATES = new ConcurrentHashMap<>();
 
     /** Whether Helm exited with 0, and its output. */
     record Result(boolean ok, String text) {}
 
-    /** Returns the Helm executables on the PATH. With CI=true all are required. Otherwise the test is skipped if there is none. */
+    /**
+     * Returns the Helm executables on the PATH. With CI=true all are required. Otherwise the test
+     * is skipped if there is none.
+     */
     static List<Helm> installed() {
-        List<Path> directories = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of).toList();
+        List<Path> directories =
+                Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(Path::of).toList();
         var found = new ArrayList<Helm>();
-        for (String name : NAMES) directories.stream().map(directory -> directory.resolve(name)).filter(Files::isExecutable).findFirst().map(Helm::new).ifPresent(found::add);
-        if ("true".equals(System.getenv("CI")) && found.size() < NAMES.size()) throw new AssertionError(NAMES + " are required, but only " + found + " are on the PATH; run .ci/tools");
-        assumeTrue(!found.isEmpty(), "neither helm3 nor helm4 is on the PATH; run .ci/tools to install them");
+        for (String name : NAMES) {
+            directories.stream()
+                    .map(directory -> directory.resolve(name))
+                    .filter(Files::isExecutable)
+                    .findFirst()
+                    .map(Helm::new)
+                    .ifPresent(found::add);
+        }
+        if ("true".equals(System.getenv("CI")) && found.size() < NAMES.size()) {
+            throw new AssertionError(
+                    NAMES + " are required, but only " + found + " are on the PATH; run .ci/tools");
+        }
+        assumeTrue(
+                !found.isEmpty(),
+                "neither helm3 nor helm4 is on the PATH; run .ci/tools to install them");
         return found;
     }
 
@@ -48,11 +68,29 @@ record Helm(Path program) {
     }
 
     Result lint(Path values) throws IOException {
-        return run(command(Stream.of("lint", "--strict", CHART.toString(), "--values", values.toString())));
+        return run(
+                command(
+                        Stream.of(
+                                "lint",
+                                "--strict",
+                                CHART.toString(),
+                                "--values",
+                                values.toString())));
     }
 
     Result template(Path values, String... extraArguments) throws IOException {
-        List<String> command = command(Stream.concat(Stream.of("template", "release", CHART.toString(), "--namespace", "space", "--values", values.toString()), Stream.of(extraArguments)));
+        List<String> command =
+                command(
+                        Stream.concat(
+                                Stream.of(
+                                        "template",
+                                        "release",
+                                        CHART.toString(),
+                                        "--namespace",
+                                        "space",
+                                        "--values",
+                                        values.toString()),
+                                Stream.of(extraArguments)));
         Result cached = TEMPLATES.get(command);
         if (cached != null) return cached;
         Result result = run(command);
@@ -62,7 +100,9 @@ record Helm(Path program) {
 
     Manifests render(Path values, String... extraArguments) throws IOException {
         Result rendered = template(values, extraArguments);
-        if (!rendered.ok()) throw new AssertionError(this + " " + values.getFileName() + ": " + rendered.text());
+        if (!rendered.ok()) {
+            throw new AssertionError(this + " " + values.getFileName() + ": " + rendered.text());
+        }
         return Manifests.parse(rendered.text());
     }
 
@@ -73,7 +113,8 @@ record Helm(Path program) {
     private static Result run(List<String> command) throws IOException {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         Path discoveryCache = Repository.root().resolve("lynse-cluster-tests/target/kube-cache");
-        builder.environment().put("KUBECACHEDIR", discoveryCache.toString()); // the default is in the user's home
+        // The default is in the user's home.
+        builder.environment().put("KUBECACHEDIR", discoveryCache.toString());
         Process process = builder.start();
         process.getOutputStream().close();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

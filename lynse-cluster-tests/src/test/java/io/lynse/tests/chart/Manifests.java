@@ -2,12 +2,14 @@ package io.lynse.tests.chart;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
+
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The objects that a chart renders. */
 record Manifests(List<JsonNode> all) {
@@ -29,8 +31,24 @@ record Manifests(List<JsonNode> all) {
     }
 
     JsonNode named(String kind, String name) {
-        return ofKind(kind).filter(manifest -> name(manifest).equals(name)).findFirst()
-                .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name + " among " + all.stream().map(each -> each.at("/kind").asText() + " " + name(each)).toList()));
+        return ofKind(kind)
+                .filter(manifest -> name(manifest).equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () ->
+                                new AssertionError(
+                                        "there is no "
+                                                + kind
+                                                + " "
+                                                + name
+                                                + " among "
+                                                + all.stream()
+                                                        .map(
+                                                                each ->
+                                                                        each.at("/kind").asText()
+                                                                                + " "
+                                                                                + name(each))
+                                                        .toList()));
     }
 
     static String name(JsonNode manifest) {
@@ -42,19 +60,38 @@ record Manifests(List<JsonNode> all) {
         return Stream.concat(ofKind("StatefulSet"), ofKind("Deployment")).toList();
     }
 
-    /** Returns the pod templates of the workloads and the standalone pods. Each has {@code metadata} and {@code spec}. */
+    /**
+     * Returns the pod templates of the workloads and the standalone pods. Each has {@code metadata}
+     * and {@code spec}.
+     */
     List<JsonNode> pods() {
-        return Stream.concat(workloads().stream().map(workload -> workload.at("/spec/template")), ofKind("Pod")).toList();
+        return Stream.concat(
+                        workloads().stream().map(workload -> workload.at("/spec/template")),
+                        ofKind("Pod"))
+                .toList();
     }
 
-    /** Returns the pod templates that a {@code matchLabels} selector matches. An empty selector matches none here, because in Kubernetes it would match all. */
+    /**
+     * Returns the pod templates that a {@code matchLabels} selector matches. An empty selector
+     * matches none here, because in Kubernetes it would match all.
+     */
     List<JsonNode> selected(JsonNode matchLabels) {
-        return workloads().stream().map(workload -> workload.at("/spec/template")).filter(pod -> matches(matchLabels, pod)).toList();
+        return workloads().stream()
+                .map(workload -> workload.at("/spec/template"))
+                .filter(pod -> matches(matchLabels, pod))
+                .toList();
     }
 
     static boolean matches(JsonNode matchLabels, JsonNode labelled) {
-        return matchLabels.isObject() && !matchLabels.isEmpty()
-                && matchLabels.properties().stream().allMatch(label -> label.getValue().equals(labelled.at("/metadata/labels").get(label.getKey())));
+        return matchLabels.isObject()
+                && !matchLabels.isEmpty()
+                && matchLabels.properties().stream()
+                        .allMatch(
+                                label ->
+                                        label.getValue()
+                                                .equals(
+                                                        labelled.at("/metadata/labels")
+                                                                .get(label.getKey())));
     }
 
     static Stream<JsonNode> containers(JsonNode pod) {

@@ -4,17 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the chart's NetworkPolicies against the table in docs/operations/ports.md. It evaluates the policies by the rules that Kubernetes documents, so it needs no network. */
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Checks the chart's NetworkPolicies against the table in docs/operations/ports.md. It evaluates
+ * the policies by the rules that Kubernetes documents, so it needs no network.
+ */
 class NetworkPolicyIT {
 
-    /** One endpoint of a connection: a pod, or external machines, which have an address range and no namespace. */
+    /**
+     * One endpoint of a connection: a pod, or external machines, which have an address range and no
+     * namespace.
+     */
     private record Endpoint(@Nullable String namespace, JsonNode pod, @Nullable String addresses) {
 
         static Endpoint pod(JsonNode pod) {
@@ -32,52 +40,69 @@ class NetworkPolicyIT {
 
     /** The production values list their clients, so all other sources must be blocked. */
     @ParameterizedTest(name = "{0} -> {1}:{2} {3}")
-    @CsvSource(delimiter = '|', textBlock = """
-            client             | coordinator | 7637  | passes
-            ingress controller | coordinator | 7637  | passes
-            load balancer      | coordinator | 7637  | passes
-            hook               | coordinator | 7637  | passes
-            coordinator        | coordinator | 7637  | passes
-            coordinator        | shard node  | 17638 | passes
-            coordinator        | shard node  | 7638  | passes
-            shard node         | shard node  | 17638 | passes
-            Prometheus         | coordinator | 7637  | passes
-            Prometheus         | shard node  | 7638  | passes
-            coordinator        | DNS         | 53    | passes
-            shard node         | DNS         | 53    | passes
-            coordinator        | DNS         | 5353  | passes
-            shard node         | DNS         | 5353  | passes
-            client             | shard node  | 7638  | is stopped
-            client             | shard node  | 17638 | is stopped
-            hook               | shard node  | 7638  | is stopped
-            Prometheus         | shard node  | 17638 | is stopped
-            stranger           | coordinator | 7637  | is stopped
-            stranger           | shard node  | 17638 | is stopped
-            shard node         | coordinator | 7637  | is stopped
-            shard node         | shard node  | 7638  | is stopped
-            shard node         | stranger    | 443   | is stopped
-            coordinator        | stranger    | 443   | is stopped
-            """)
-    void allowsOnlyDocumentedFlows(String from, String to, int port, String expected) throws IOException {
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    client             | coordinator | 7637  | passes
+                    ingress controller | coordinator | 7637  | passes
+                    load balancer      | coordinator | 7637  | passes
+                    hook               | coordinator | 7637  | passes
+                    coordinator        | coordinator | 7637  | passes
+                    coordinator        | shard node  | 17638 | passes
+                    coordinator        | shard node  | 7638  | passes
+                    shard node         | shard node  | 17638 | passes
+                    Prometheus         | coordinator | 7637  | passes
+                    Prometheus         | shard node  | 7638  | passes
+                    coordinator        | DNS         | 53    | passes
+                    shard node         | DNS         | 53    | passes
+                    coordinator        | DNS         | 5353  | passes
+                    shard node         | DNS         | 5353  | passes
+                    client             | shard node  | 7638  | is stopped
+                    client             | shard node  | 17638 | is stopped
+                    hook               | shard node  | 7638  | is stopped
+                    Prometheus         | shard node  | 17638 | is stopped
+                    stranger           | coordinator | 7637  | is stopped
+                    stranger           | shard node  | 17638 | is stopped
+                    shard node         | coordinator | 7637  | is stopped
+                    shard node         | shard node  | 7638  | is stopped
+                    shard node         | stranger    | 443   | is stopped
+                    coordinator        | stranger    | 443   | is stopped
+                    """)
+    void allowsOnlyDocumentedFlows(String from, String to, int port, String expected)
+            throws IOException {
         Manifests chart = render("production.yaml");
-        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, to), port)).isEqualTo(expected.equals("passes"));
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, to), port))
+                .isEqualTo(expected.equals("passes"));
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"stranger, true", "Prometheus, true", "load balancer, true", "coordinator, true", "shard node, false"})
+    @CsvSource({
+        "stranger, true",
+        "Prometheus, true",
+        "load balancer, true",
+        "coordinator, true",
+        "shard node, false"
+    })
     void coordinatorsAreOpenIfNoClientsAreListed(String from, boolean passes) throws IOException {
         Manifests chart = render("defaults.yaml");
-        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, "coordinator"), 7637)).isEqualTo(passes);
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, "coordinator"), 7637))
+                .isEqualTo(passes);
     }
 
-    /** The production values add one rule per component and direction, each with a different port. */
+    /**
+     * The production values add one rule per component and direction, each with a different port.
+     */
     @ParameterizedTest(name = "{0} -> {1}:{2}")
-    @CsvSource(delimiter = '|', textBlock = """
-            mesh        | shard node  | 15008
-            shard node  | mesh        | 15012
-            mesh        | coordinator | 15020
-            coordinator | mesh        | 4317
-            """)
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    mesh        | shard node  | 15008
+                    shard node  | mesh        | 15012
+                    mesh        | coordinator | 15020
+                    coordinator | mesh        | 4317
+                    """)
     void anExtraRuleOpensOnlyItsOwnFlow(String from, String to, int port) throws IOException {
         Manifests chart = render("production.yaml");
         assertThat(List.of(15008, 15012, 15020, 4317))
@@ -85,12 +110,22 @@ class NetworkPolicyIT {
                 .containsExactly(port);
     }
 
-    /** With {@code helm upgrade --reuse-values}, values that the installed chart did not have get no default. */
+    /**
+     * With {@code helm upgrade --reuse-values}, values that the installed chart did not have get no
+     * default.
+     */
     @Test
     void theExtraRulesMayBeAbsent() throws IOException {
-        Manifests chart = Helm.installed().getLast().render(Helm.CHART.resolve("ci/defaults.yaml"),
-                "--set", "networkPolicy.shard=null,networkPolicy.coordinator=null");
-        assertThat(chart.ofKind("NetworkPolicy")).hasSize(2).isEqualTo(render("defaults.yaml").ofKind("NetworkPolicy").toList());
+        Manifests chart =
+                Helm.installed()
+                        .getLast()
+                        .render(
+                                Helm.CHART.resolve("ci/defaults.yaml"),
+                                "--set",
+                                "networkPolicy.shard=null,networkPolicy.coordinator=null");
+        assertThat(chart.ofKind("NetworkPolicy"))
+                .hasSize(2)
+                .isEqualTo(render("defaults.yaml").ofKind("NetworkPolicy").toList());
     }
 
     private static Manifests render(String values) throws IOException {
@@ -99,8 +134,18 @@ class NetworkPolicyIT {
 
     private static Endpoint endpoint(Manifests chart, String name) {
         return switch (name) {
-            case "coordinator" -> Endpoint.pod(chart.ofKind("Deployment").findFirst().orElseThrow().at("/spec/template"));
-            case "shard node" -> Endpoint.pod(chart.ofKind("StatefulSet").findFirst().orElseThrow().at("/spec/template"));
+            case "coordinator" ->
+                    Endpoint.pod(
+                            chart.ofKind("Deployment")
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .at("/spec/template"));
+            case "shard node" ->
+                    Endpoint.pod(
+                            chart.ofKind("StatefulSet")
+                                    .findFirst()
+                                    .orElseThrow()
+                                    .at("/spec/template"));
             case "hook" -> Endpoint.pod(chart.ofKind("Pod").findFirst().orElseThrow());
             case "client" -> Endpoint.anyPodOf("apps");
             case "ingress controller" -> Endpoint.anyPodOf("ingress-nginx");
@@ -114,28 +159,65 @@ class NetworkPolicyIT {
     }
 
     private static boolean passes(Manifests chart, Endpoint from, Endpoint to, int port) {
-        return isAllowed(chart, "Egress", from, to, port) && isAllowed(chart, "Ingress", to, from, port);
+        return isAllowed(chart, "Egress", from, to, port)
+                && isAllowed(chart, "Ingress", to, from, port);
     }
 
-    /** A pod that no policy selects is open; else any rule of any of its policies may let the flow through. */
-    private static boolean isAllowed(Manifests chart, String direction, Endpoint selected, Endpoint other, int port) {
-        List<JsonNode> policies = chart.ofKind("NetworkPolicy")
-                .filter(policy -> "space".equals(selected.namespace()) && Manifests.matches(policy.at("/spec/podSelector/matchLabels"), selected.pod()))
-                .filter(policy -> policy.at("/spec/policyTypes").valueStream().anyMatch(type -> type.asText().equals(direction)))
-                .toList();
+    /**
+     * A pod that no policy selects is open; else any rule of any of its policies may let the flow
+     * through.
+     */
+    private static boolean isAllowed(
+            Manifests chart, String direction, Endpoint selected, Endpoint other, int port) {
+        List<JsonNode> policies =
+                chart.ofKind("NetworkPolicy")
+                        .filter(
+                                policy ->
+                                        "space".equals(selected.namespace())
+                                                && Manifests.matches(
+                                                        policy.at("/spec/podSelector/matchLabels"),
+                                                        selected.pod()))
+                        .filter(
+                                policy ->
+                                        policy.at("/spec/policyTypes")
+                                                .valueStream()
+                                                .anyMatch(type -> type.asText().equals(direction)))
+                        .toList();
         boolean isIngress = direction.equals("Ingress");
-        return policies.isEmpty() || policies.stream().flatMap(policy -> policy.at(isIngress ? "/spec/ingress" : "/spec/egress").valueStream())
-                .filter(rule -> rule.at("/ports").valueStream().anyMatch(each -> each.at("/port").asInt() == port))
-                .map(rule -> rule.at(isIngress ? "/from" : "/to"))
-                .anyMatch(peers -> peers.isEmpty() || peers.valueStream().anyMatch(peer -> peerMatches(peer, other)));
+        return policies.isEmpty()
+                || policies.stream()
+                        .flatMap(
+                                policy ->
+                                        policy.at(isIngress ? "/spec/ingress" : "/spec/egress")
+                                                .valueStream())
+                        .filter(
+                                rule ->
+                                        rule.at("/ports")
+                                                .valueStream()
+                                                .anyMatch(each -> each.at("/port").asInt() == port))
+                        .map(rule -> rule.at(isIngress ? "/from" : "/to"))
+                        .anyMatch(
+                                peers ->
+                                        peers.isEmpty()
+                                                || peers.valueStream()
+                                                        .anyMatch(
+                                                                peer -> peerMatches(peer, other)));
     }
 
     private static boolean peerMatches(JsonNode peer, Endpoint endpoint) {
-        if (peer.has("ipBlock")) return peer.at("/ipBlock/cidr").asText().equals(endpoint.addresses());
+        if (peer.has("ipBlock")) {
+            return peer.at("/ipBlock/cidr").asText().equals(endpoint.addresses());
+        }
         if (endpoint.namespace() == null) return false;
-        boolean isInNamespace = peer.has("namespaceSelector")
-                ? peer.at("/namespaceSelector/matchLabels").path("kubernetes.io/metadata.name").asText().equals(endpoint.namespace())
-                : endpoint.namespace().equals("space");
-        return isInNamespace && (!peer.has("podSelector") || Manifests.matches(peer.at("/podSelector/matchLabels"), endpoint.pod()));
+        boolean isInNamespace =
+                peer.has("namespaceSelector")
+                        ? peer.at("/namespaceSelector/matchLabels")
+                                .path("kubernetes.io/metadata.name")
+                                .asText()
+                                .equals(endpoint.namespace())
+                        : endpoint.namespace().equals("space");
+        return isInNamespace
+                && (!peer.has("podSelector")
+                        || Manifests.matches(peer.at("/podSelector/matchLabels"), endpoint.pod()));
     }
 }

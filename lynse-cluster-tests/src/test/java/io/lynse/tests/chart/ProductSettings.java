@@ -7,28 +7,44 @@ import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.ServeOptions;
 import io.lynse.shard.app.ShardSettings;
 import io.lynse.shard.grpc.GrpcSettings;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/** The environment variables that the services read, derived from their option and settings classes. */
+/**
+ * The environment variables that the services read, derived from their option and settings classes.
+ */
 final class ProductSettings {
 
     private ProductSettings() {}
 
     static Set<String> ofShards() {
-        return names(Stream.of(flags(ServeOptions.class), properties(HttpApiSettings.class), properties(ShardSettings.class), properties(GrpcSettings.class)));
+        return names(
+                Stream.of(
+                        flags(ServeOptions.class),
+                        properties(HttpApiSettings.class),
+                        properties(ShardSettings.class),
+                        properties(GrpcSettings.class)));
     }
 
     static Set<String> ofCoordinators() {
-        return names(Stream.of(flags(ServeOptions.class), flags(CoordinatorOptions.class), properties(HttpApiSettings.class), properties(HealthSettings.class)));
+        return names(
+                Stream.of(
+                        flags(ServeOptions.class),
+                        flags(CoordinatorOptions.class),
+                        properties(HttpApiSettings.class),
+                        properties(HealthSettings.class)));
     }
 
-    /** Returns only the variables of command-line flags, as listed by {@code lynse serve --help}. */
+    /**
+     * Returns only the variables of command-line flags, as listed by {@code lynse serve --help}.
+     */
     static Set<String> ofFlags() {
         return names(Stream.of(flags(ServeOptions.class), flags(CoordinatorOptions.class)));
     }
@@ -40,7 +56,10 @@ final class ProductSettings {
     }
 
     private static Stream<String> flags(Class<?> options) {
-        return Arrays.stream(options.getDeclaredFields()).map(field -> field.getAnnotation(Env.class)).filter(Objects::nonNull).flatMap(env -> Arrays.stream(env.value()));
+        return Arrays.stream(options.getDeclaredFields())
+                .map(field -> field.getAnnotation(Env.class))
+                .filter(Objects::nonNull)
+                .flatMap(env -> Arrays.stream(env.value()));
     }
 
     /** Converts property names as Spring does: upper case, with words separated by underscores. */

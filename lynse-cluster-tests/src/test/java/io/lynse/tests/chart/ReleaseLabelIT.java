@@ -6,8 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.monitoring.Prometheus;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,12 +22,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The {@code release} label separates the alerts and dashboards of clusters that share a Prometheus. */
+/**
+ * The {@code release} label separates the alerts and dashboards of clusters that share a
+ * Prometheus.
+ */
 class ReleaseLabelIT {
 
     private static final Path MONITORING = Helm.CHART.resolve("monitoring");
@@ -29,10 +35,10 @@ class ReleaseLabelIT {
     private static final Path PRODUCTION = Helm.CHART.resolve("ci/production.yaml");
     private static final String OWN_RELEASE = "space/release";
     private static final Pattern SELECTOR =
-            Pattern.compile("\\b(?:up|(?:lynse|lynsedb|jvm|process|resilience4j)_\\w+)\\b(?:\\{[^}]*})?");
+            Pattern.compile(
+                    "\\b(?:up|(?:lynse|lynsedb|jvm|process|resilience4j)_\\w+)\\b(?:\\{[^}]*})?");
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     @Test
     void aHealthyReleaseHidesNoAlertOfAnother() throws Exception {
@@ -48,45 +54,62 @@ class ReleaseLabelIT {
     @Test
     void theRulesOfAReleaseFireForThatReleaseOnly() throws Exception {
         JsonNode rules = rules(Helm.installed().getLast().render(PRODUCTION));
-        assertRuleTestsPass(allAlertTests(rules, List.of(OWN_RELEASE, "other/release"), List.of(OWN_RELEASE)));
+        assertRuleTestsPass(
+                allAlertTests(rules, List.of(OWN_RELEASE, "other/release"), List.of(OWN_RELEASE)));
     }
 
     @Test
     void aReleaseWithoutTargetsReportsThatItHasNoCoordinator() throws Exception {
         JsonNode rules = rules(Helm.installed().getLast().render(PRODUCTION));
         Files.writeString(directory.resolve("rules.json"), rules.toString());
-        assertRuleTestsPass(Files.writeString(directory.resolve("tests.yaml"), """
-                rule_files: [rules.json]
-                tests:
-                  - interval: 1m
-                    input_series: [{series: 'up{release="other/release",job="lynse-coordinator"}', values: 1x5}]
-                    promql_expr_test:
-                      - eval_time: 3m
-                        expr: count by (alertname, release) (ALERTS{alertstate="firing"})
-                        exp_samples: [{labels: '{alertname="LynseNoCoordinator", release="space/release"}', value: 1}]
-                """));
+        assertRuleTestsPass(
+                Files.writeString(
+                        directory.resolve("tests.yaml"),
+                        """
+                        rule_files: [rules.json]
+                        tests:
+                          - interval: 1m
+                            input_series: [{series: 'up{release="other/release",job="lynse-coordinator"}', values: 1x5}]
+                            promql_expr_test:
+                              - eval_time: 3m
+                                expr: count by (alertname, release) (ALERTS{alertstate="firing"})
+                                exp_samples: [{labels: '{alertname="LynseNoCoordinator", release="space/release"}', value: 1}]
+                        """));
     }
 
     /** Without the chart's ServiceMonitors, the targets may have any release label or none. */
     @Test
     void theRulesAreNotFilteredForACustomScrapeConfiguration() throws IOException {
-        Manifests chart = Helm.installed().getLast()
-                .render(PRODUCTION, "--set", "monitoring.serviceMonitor.enabled=false");
+        Manifests chart =
+                Helm.installed()
+                        .getLast()
+                        .render(PRODUCTION, "--set", "monitoring.serviceMonitor.enabled=false");
         assertThat(rules(chart)).isEqualTo(readYaml(MONITORING.resolve("alerts.yaml")));
     }
 
     @Test
     void serviceMonitorsSetTheLabel() throws IOException {
-        assertThat(Helm.installed().getLast().render(PRODUCTION).ofKind("ServiceMonitor")).hasSize(2).allSatisfy(monitor ->
-                assertThat(monitor.at("/spec/endpoints/0/relabelings").valueStream())
-                        .filteredOn(rule -> rule.path("targetLabel").asText().equals("release"))
-                        .extracting(rule -> rule.path("replacement").asText())
-                        .containsExactly(OWN_RELEASE));
+        assertThat(Helm.installed().getLast().render(PRODUCTION).ofKind("ServiceMonitor"))
+                .hasSize(2)
+                .allSatisfy(
+                        monitor ->
+                                assertThat(
+                                                monitor.at("/spec/endpoints/0/relabelings")
+                                                        .valueStream())
+                                        .filteredOn(
+                                                rule ->
+                                                        rule.path("targetLabel")
+                                                                .asText()
+                                                                .equals("release"))
+                                        .extracting(rule -> rule.path("replacement").asText())
+                                        .containsExactly(OWN_RELEASE));
     }
 
     @Test
     void composeSetsTheLabelOnAllTargets() throws IOException {
-        assertThat(readYaml(Repository.root().resolve("docker/prometheus.yml")).findParents("targets"))
+        assertThat(
+                        readYaml(Repository.root().resolve("docker/prometheus.yml"))
+                                .findParents("targets"))
                 .extracting(targets -> targets.at("/labels/release").asText())
                 .containsExactly("compose", "compose");
     }
@@ -94,20 +117,37 @@ class ReleaseLabelIT {
     @ParameterizedTest
     @ValueSource(strings = {"cluster.json", "coordinator.json", "shard.json"})
     void everyDashboardQuerySelectsOneRelease(String file) throws IOException {
-        JsonNode dashboard = new ObjectMapper().readTree(Files.readString(MONITORING.resolve(file)));
+        JsonNode dashboard =
+                new ObjectMapper().readTree(Files.readString(MONITORING.resolve(file)));
         assertThat(dashboard.at("/templating/list").findValuesAsText("name")).contains("release");
-        assertThat(dashboard.findValuesAsText("expr")).isNotEmpty().allSatisfy(query ->
-                assertThat(SELECTOR.matcher(query).results().map(MatchResult::group)).as(query)
-                        .isNotEmpty().allMatch(selector -> selector.contains("release=\"$release\"")));
+        assertThat(dashboard.findValuesAsText("expr"))
+                .isNotEmpty()
+                .allSatisfy(
+                        query ->
+                                assertThat(
+                                                SELECTOR.matcher(query)
+                                                        .results()
+                                                        .map(MatchResult::group))
+                                        .as(query)
+                                        .isNotEmpty()
+                                        .allMatch(
+                                                selector ->
+                                                        selector.contains("release=\"$release\"")));
     }
 
-    /** Writes the tests for all alerts, with each fault present in the {@code broken} releases. Alerts are expected only for the {@code alerting} releases. */
-    private Path allAlertTests(JsonNode rules, List<String> broken, List<String> alerting) throws IOException {
+    /**
+     * Writes the tests for all alerts, with each fault present in the {@code broken} releases.
+     * Alerts are expected only for the {@code alerting} releases.
+     */
+    private Path allAlertTests(JsonNode rules, List<String> broken, List<String> alerting)
+            throws IOException {
         Files.writeString(directory.resolve("rules.json"), rules.toString());
         var tests = (ObjectNode) readYaml(RULE_TESTS.resolve("alerts-test.yaml"));
         tests.putArray("rule_files").add("rules.json");
-        tests.findValues("input_series").forEach(series -> repeatPerRelease((ArrayNode) series, "series", broken));
-        tests.findValues("exp_samples").forEach(samples -> repeatPerRelease((ArrayNode) samples, "labels", alerting));
+        tests.findValues("input_series")
+                .forEach(series -> repeatPerRelease((ArrayNode) series, "series", broken));
+        tests.findValues("exp_samples")
+                .forEach(samples -> repeatPerRelease((ArrayNode) samples, "labels", alerting));
         return Files.writeString(directory.resolve("tests.json"), tests.toString());
     }
 
@@ -116,16 +156,21 @@ class ReleaseLabelIT {
         items.removeAll();
         for (JsonNode item : originals) {
             for (String release : releases) {
-                String labelled = item.path(field).asText().replace("{", "{release=\"" + release + "\",");
+                String labelled =
+                        item.path(field).asText().replace("{", "{release=\"" + release + "\",");
                 items.add(((ObjectNode) item).deepCopy().put(field, labelled));
             }
         }
     }
 
     private static void assertRuleTestsPass(Path tests) throws IOException, InterruptedException {
-        Process promtool = new ProcessBuilder(Prometheus.program("promtool"), "test", "rules", tests.toString())
-                .redirectErrorStream(true).start();
-        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Process promtool =
+                new ProcessBuilder(
+                                Prometheus.program("promtool"), "test", "rules", tests.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String output =
+                new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(output).isZero();
     }
 

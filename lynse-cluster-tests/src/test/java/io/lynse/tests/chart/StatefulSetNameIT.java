@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,21 +19,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Kubernetes cannot reliably create the pods of a StatefulSet whose name has more than 52 characters. */
+/**
+ * Kubernetes cannot reliably create the pods of a StatefulSet whose name has more than 52
+ * characters.
+ */
 class StatefulSetNameIT {
 
     private static final Path VALUES = Helm.CHART.resolve("ci/long-names.yaml");
     private static final String FULL_NAME = "vector-search-for-the-product-catalog-eu";
     private static final String LONGEST_UNCHANGED = FULL_NAME + "-warm-data-0";
     private static final String TOO_LONG = FULL_NAME + "-archived-data-0";
+
     /** Pinned: a different name would detach the volumes of installed releases. */
     private static final String SHORTENED = "vector-search-for-the-product-30ef45-archived-data-0";
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     @Test
     void onlyNamesAbove52CharactersAreShortened() throws IOException {
@@ -40,9 +45,16 @@ class StatefulSetNameIT {
 
     @Test
     void releasesThatDifferInTheTruncatedPartGetDifferentNames() throws IOException {
-        Manifests other = Helm.installed().getLast()
-                .render(VALUES, "--set", "fullnameOverride=" + FULL_NAME.replace("-eu", "-us"));
-        assertThat(names(other)).hasSize(2).doesNotContain(SHORTENED)
+        Manifests other =
+                Helm.installed()
+                        .getLast()
+                        .render(
+                                VALUES,
+                                "--set",
+                                "fullnameOverride=" + FULL_NAME.replace("-eu", "-us"));
+        assertThat(names(other))
+                .hasSize(2)
+                .doesNotContain(SHORTENED)
                 .allSatisfy(name -> assertThat(name).hasSize(52));
     }
 
@@ -50,22 +62,39 @@ class StatefulSetNameIT {
     void anExistingStatefulSetKeepsItsLongName() throws IOException {
         HttpServer apiServer = apiServerWith(TOO_LONG);
         try {
-            Path kubeconfig = Files.writeString(directory.resolve("kubeconfig"), """
-                    apiVersion: v1
-                    kind: Config
-                    current-context: mock
-                    contexts: [{name: mock, context: {cluster: mock}}]
-                    clusters: [{name: mock, cluster: {server: 'http://127.0.0.1:%d'}}]
-                    """.formatted(apiServer.getAddress().getPort()));
-            assertThat(kubeconfig.toFile().setReadable(false, false) && kubeconfig.toFile().setReadable(true))
-                    .as("Helm prints a warning if others can read the file").isTrue();
+            Path kubeconfig =
+                    Files.writeString(
+                            directory.resolve("kubeconfig"),
+                            """
+                            apiVersion: v1
+                            kind: Config
+                            current-context: mock
+                            contexts: [{name: mock, context: {cluster: mock}}]
+                            clusters: [{name: mock, cluster: {server: 'http://127.0.0.1:%d'}}]
+                            """
+                                    .formatted(apiServer.getAddress().getPort()));
+            assertThat(
+                            kubeconfig.toFile().setReadable(false, false)
+                                    && kubeconfig.toFile().setReadable(true))
+                    .as("Helm prints a warning if others can read the file")
+                    .isTrue();
             for (Helm helm : Helm.installed()) {
-                Manifests chart = helm.render(VALUES, "--dry-run=server", "--kubeconfig", kubeconfig.toString(),
-                        "--disable-openapi-validation", "--take-ownership",
-                        "--set", "podDisruptionBudget.enabled=false,networkPolicy.enabled=false");
-                assertThat(names(chart)).as("%s", helm).containsExactly(LONGEST_UNCHANGED, TOO_LONG);
+                Manifests chart =
+                        helm.render(
+                                VALUES,
+                                "--dry-run=server",
+                                "--kubeconfig",
+                                kubeconfig.toString(),
+                                "--disable-openapi-validation",
+                                "--take-ownership",
+                                "--set",
+                                "podDisruptionBudget.enabled=false,networkPolicy.enabled=false");
+                assertThat(names(chart))
+                        .as("%s", helm)
+                        .containsExactly(LONGEST_UNCHANGED, TOO_LONG);
                 assertThat(chart.named("ConfigMap", FULL_NAME + "-cluster").toString())
-                        .contains(TOO_LONG + "-0.").doesNotContain(SHORTENED);
+                        .contains(TOO_LONG + "-0.")
+                        .doesNotContain(SHORTENED);
             }
         } finally {
             apiServer.stop(0);
@@ -75,58 +104,104 @@ class StatefulSetNameIT {
     /** The cluster has both groups, each with one more replica than the values ask for. */
     @Test
     void theUpgradeHookFindsMembersUnderEitherKindOfName() throws Exception {
-        JsonNode hook = Helm.installed().getLast().render(VALUES)
-                .named("Pod", FULL_NAME + "-members").at("/spec/containers/0");
-        String members = String.join(", ", List.of(
-                uri(LONGEST_UNCHANGED, 0), uri(LONGEST_UNCHANGED, 1), uri(LONGEST_UNCHANGED, 2),
-                uri(SHORTENED, 0), uri(SHORTENED, 1), uri(SHORTENED, 2)));
+        JsonNode hook =
+                Helm.installed()
+                        .getLast()
+                        .render(VALUES)
+                        .named("Pod", FULL_NAME + "-members")
+                        .at("/spec/containers/0");
+        String members =
+                String.join(
+                        ", ",
+                        List.of(
+                                uri(LONGEST_UNCHANGED, 0),
+                                uri(LONGEST_UNCHANGED, 1),
+                                uri(LONGEST_UNCHANGED, 2),
+                                uri(SHORTENED, 0),
+                                uri(SHORTENED, 1),
+                                uri(SHORTENED, 2)));
         String wget = "case $* in */cluster_info*) echo '[" + members + "]' ;; esac";
-        List<String> requests = ContainerScript.run(hook, Map.of("URL", ""), Map.of("wget", wget), directory);
+        List<String> requests =
+                ContainerScript.run(hook, Map.of("URL", ""), Map.of("wget", wget), directory);
         String removal = "/cluster/remove-replica {\"group\": \"%s\", \"uri\": %s}";
-        assertThat(requests).noneMatch(request -> request.startsWith("/cluster/add-group"))
+        assertThat(requests)
+                .noneMatch(request -> request.startsWith("/cluster/add-group"))
                 .filteredOn(request -> request.startsWith("/cluster/remove-replica"))
-                .containsExactly(removal.formatted("warm-data-0", uri(LONGEST_UNCHANGED, 2)),
+                .containsExactly(
+                        removal.formatted("warm-data-0", uri(LONGEST_UNCHANGED, 2)),
                         removal.formatted("archived-data-0", uri(SHORTENED, 2)));
     }
 
     /** Returns a pod's URI as a JSON string. */
     private static String uri(String statefulSet, int ordinal) {
-        return "\"http://%s-%d.%s-shards.space.svc.cluster.local:7638\"".formatted(statefulSet, ordinal, FULL_NAME);
+        return "\"http://%s-%d.%s-shards.space.svc.cluster.local:7638\""
+                .formatted(statefulSet, ordinal, FULL_NAME);
     }
 
     private static List<String> names(Manifests chart) {
         return chart.ofKind("StatefulSet").map(Manifests::name).toList();
     }
 
-    /** Starts a mock that serves the discovery documents of a Kubernetes API server, and one StatefulSet. */
+    /**
+     * Starts a mock that serves the discovery documents of a Kubernetes API server, and one
+     * StatefulSet.
+     */
     private static HttpServer apiServerWith(String statefulSet) throws IOException {
-        Map<String, String> bodies = Map.of(
-                "/version", "{\"major\": \"1\", \"minor\": \"30\", \"gitVersion\": \"v1.30.0\"}",
-                "/api", "{\"kind\": \"APIVersions\", \"versions\": [\"v1\"]}",
-                "/api/v1", resourceList("v1", "ConfigMap", "Pod", "Service", "ServiceAccount"),
-                "/apis", """
+        Map<String, String> bodies =
+                Map.of(
+                        "/version",
+                        "{\"major\": \"1\", \"minor\": \"30\", \"gitVersion\": \"v1.30.0\"}",
+                        "/api",
+                        "{\"kind\": \"APIVersions\", \"versions\": [\"v1\"]}",
+                        "/api/v1",
+                        resourceList("v1", "ConfigMap", "Pod", "Service", "ServiceAccount"),
+                        "/apis",
+                        """
                         {"kind": "APIGroupList",
-                         "groups": [{"name": "apps", "versions": [{"groupVersion": "apps/v1", "version": "v1"}]}]}""",
-                "/apis/apps/v1", resourceList("apps/v1", "Deployment", "StatefulSet"),
-                "/apis/apps/v1/namespaces/space/statefulsets/" + statefulSet,
-                "{\"apiVersion\": \"apps/v1\", \"kind\": \"StatefulSet\"}");
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext("/", exchange -> {
-            try (exchange) {
-                String body = bodies.get(exchange.getRequestURI().getPath());
-                exchange.getResponseHeaders().set("Content-Type", "application/json");
-                exchange.sendResponseHeaders(body == null ? 404 : 200, 0);
-                if (body != null) exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
-            }
-        });
+                         "groups": [{"name": "apps", "versions": [{"groupVersion": "apps/v1", "version": "v1"}]}]}\
+                        """,
+                        "/apis/apps/v1",
+                        resourceList("apps/v1", "Deployment", "StatefulSet"),
+                        "/apis/apps/v1/namespaces/space/statefulsets/" + statefulSet,
+                        "{\"apiVersion\": \"apps/v1\", \"kind\": \"StatefulSet\"}");
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        String body = bodies.get(exchange.getRequestURI().getPath());
+                        exchange.getResponseHeaders().set("Content-Type", "application/json");
+                        exchange.sendResponseHeaders(body == null ? 404 : 200, 0);
+                        if (body != null) {
+                            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+                        }
+                    }
+                });
         server.start();
         return server;
     }
 
     private static String resourceList(String groupVersion, String... kinds) throws IOException {
-        var resources = Stream.of(kinds)
-                .map(kind -> Map.of("name", kind.toLowerCase(Locale.ROOT) + "s", "kind", kind, "namespaced", true));
-        return new ObjectMapper().writeValueAsString(
-                Map.of("kind", "APIResourceList", "groupVersion", groupVersion, "resources", resources.toList()));
+        var resources =
+                Stream.of(kinds)
+                        .map(
+                                kind ->
+                                        Map.of(
+                                                "name",
+                                                kind.toLowerCase(Locale.ROOT) + "s",
+                                                "kind",
+                                                kind,
+                                                "namespaced",
+                                                true));
+        return new ObjectMapper()
+                .writeValueAsString(
+                        Map.of(
+                                "kind",
+                                "APIResourceList",
+                                "groupVersion",
+                                groupVersion,
+                                "resources",
+                                resources.toList()));
     }
 }

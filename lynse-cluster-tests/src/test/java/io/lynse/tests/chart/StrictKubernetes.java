@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -22,25 +23,33 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+
 import java.util.Map;
 
-/** Validates a manifest against its Kubernetes type. Kubernetes silently drops unknown fields. Here an unknown field is an error, and so is a number in place of a string. */
+/**
+ * Validates a manifest against its Kubernetes type. Kubernetes silently drops unknown fields. Here
+ * an unknown field is an error, and so is a number in place of a string.
+ */
 final class StrictKubernetes {
 
-    private static final Map<String, Class<?>> TYPES = Map.ofEntries(
-            Map.entry("v1 ConfigMap", ConfigMap.class),
-            Map.entry("v1 Pod", Pod.class),
-            Map.entry("v1 Secret", Secret.class),
-            Map.entry("v1 Service", Service.class),
-            Map.entry("v1 ServiceAccount", ServiceAccount.class),
-            Map.entry("apps/v1 Deployment", Deployment.class),
-            Map.entry("apps/v1 StatefulSet", StatefulSet.class),
-            Map.entry("networking.k8s.io/v1 Ingress", Ingress.class),
-            Map.entry("networking.k8s.io/v1 NetworkPolicy", NetworkPolicy.class),
-            Map.entry("policy/v1 PodDisruptionBudget", PodDisruptionBudget.class),
-            Map.entry("policy/v1beta1 PodDisruptionBudget", io.fabric8.kubernetes.api.model.policy.v1beta1.PodDisruptionBudget.class),
-            Map.entry("monitoring.coreos.com/v1 PrometheusRule", PrometheusRule.class),
-            Map.entry("monitoring.coreos.com/v1 ServiceMonitor", ServiceMonitor.class));
+    private static final Map<String, Class<?>> TYPES =
+            Map.ofEntries(
+                    Map.entry("v1 ConfigMap", ConfigMap.class),
+                    Map.entry("v1 Pod", Pod.class),
+                    Map.entry("v1 Secret", Secret.class),
+                    Map.entry("v1 Service", Service.class),
+                    Map.entry("v1 ServiceAccount", ServiceAccount.class),
+                    Map.entry("apps/v1 Deployment", Deployment.class),
+                    Map.entry("apps/v1 StatefulSet", StatefulSet.class),
+                    Map.entry("networking.k8s.io/v1 Ingress", Ingress.class),
+                    Map.entry("networking.k8s.io/v1 NetworkPolicy", NetworkPolicy.class),
+                    Map.entry("policy/v1 PodDisruptionBudget", PodDisruptionBudget.class),
+                    Map.entry(
+                            "policy/v1beta1 PodDisruptionBudget",
+                            io.fabric8.kubernetes.api.model.policy.v1beta1.PodDisruptionBudget
+                                    .class),
+                    Map.entry("monitoring.coreos.com/v1 PrometheusRule", PrometheusRule.class),
+                    Map.entry("monitoring.coreos.com/v1 ServiceMonitor", ServiceMonitor.class));
 
     private static final ObjectMapper STRICT = mapper();
 
@@ -59,16 +68,25 @@ final class StrictKubernetes {
     }
 
     private static ObjectMapper mapper() {
-        var mapper = JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-                .annotationIntrospector(new KnownFieldsOnly()).build();
-        for (CoercionInputShape shape : new CoercionInputShape[] {CoercionInputShape.Integer, CoercionInputShape.Float, CoercionInputShape.Boolean}) {
+        var mapper =
+                JsonMapper.builder()
+                        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+                        .annotationIntrospector(new KnownFieldsOnly())
+                        .build();
+        for (CoercionInputShape shape :
+                new CoercionInputShape[] {
+                    CoercionInputShape.Integer, CoercionInputShape.Float, CoercionInputShape.Boolean
+                }) {
             mapper.coercionConfigFor(LogicalType.Textual).setCoercion(shape, CoercionAction.Fail);
         }
         return mapper;
     }
 
-    /** The Kubernetes types collect unknown fields through an any-setter. Disabling it makes unknown fields fail. */
+    /**
+     * The Kubernetes types collect unknown fields through an any-setter. Disabling it makes unknown
+     * fields fail.
+     */
     private static final class KnownFieldsOnly extends JacksonAnnotationIntrospector {
 
         private static final long serialVersionUID = 1;

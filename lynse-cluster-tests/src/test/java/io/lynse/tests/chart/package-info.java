@@ -1,4 +1,6 @@
-/** Tests that the Helm chart renders valid Kubernetes objects and settings that the services accept. */
+/**
+ * Tests that the Helm chart renders valid Kubernetes objects and settings that the services accept.
+ */
 @NullMarked
 package io.lynse.tests.chart;
 

@@ -1,15 +1,17 @@
 package io.lynse.tests.compat;
 
 import io.lynse.testkit.http.Api;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Decodes binary responses to JSON, so that one comparison works for both formats. */
 final class BinaryResponseDecoder {
@@ -30,16 +32,20 @@ final class BinaryResponseDecoder {
     static Optional<JsonNode> decode(String path, byte[] bytes) {
         var decoder = new BinaryResponseDecoder(bytes);
         try {
-            JsonNode decoded = switch (path.replaceFirst("\\?.*", "")) {
-                case "/search_binary" -> decoder.hits();
-                case "/batch_search_binary" -> decoder.batch();
-                case "/head_binary", "/tail_binary" -> decoder.rows();
-                default -> null;
-            };
-            if (decoded != null && decoder.in.hasRemaining()) throw new IllegalArgumentException(decoder.in.remaining() + " bytes left over");
+            JsonNode decoded =
+                    switch (path.replaceFirst("\\?.*", "")) {
+                        case "/search_binary" -> decoder.hits();
+                        case "/batch_search_binary" -> decoder.batch();
+                        case "/head_binary", "/tail_binary" -> decoder.rows();
+                        default -> null;
+                    };
+            if (decoded != null && decoder.in.hasRemaining()) {
+                throw new IllegalArgumentException(decoder.in.remaining() + " bytes left over");
+            }
             return Optional.ofNullable(decoded);
         } catch (BufferUnderflowException | JacksonException malformed) {
-            throw new IllegalArgumentException("malformed binary response: " + malformed, malformed);
+            throw new IllegalArgumentException(
+                    "malformed binary response: " + malformed, malformed);
         }
     }
 
@@ -72,7 +78,9 @@ final class BinaryResponseDecoder {
 
     private ArrayNode ids(int count) {
         ArrayNode ids = Api.JSON.createArrayNode();
-        for (int i = 0; i < count; i++) ids.add(new BigInteger(Long.toUnsignedString(in.getLong())));
+        for (int i = 0; i < count; i++) {
+            ids.add(new BigInteger(Long.toUnsignedString(in.getLong())));
+        }
         return ids;
     }
 

@@ -2,6 +2,11 @@ package io.lynse.tests.compat;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -10,20 +15,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * One recorded request, with LynseDB's response.
  *
  * @param number position in the recording, starting at 1
- * @param scenario the scenario's name; scenarios are independent, and each creates and drops its own database
- * @param body the request body, or null. In the body and the path, {@code {{TMP}}} stands for an empty directory on the server
+ * @param scenario the scenario's name; scenarios are independent, and each creates and drops its
+ *     own database
+ * @param body the request body, or null. In the body and the path, {@code {{TMP}}} stands for an
+ *     empty directory on the server
  * @param volatilePaths JSON pointers whose values may differ; the empty pointer is the whole body
  * @param unordered JSON pointers of arrays whose order does not matter
  * @param errorContains fragments of the error message that clients depend on
  * @param lynseDbBug why LynseDB's response is wrong and must not be copied, or null
- * @param acceptedStatuses if LynseDB's response is wrong, the statuses that are accepted in addition to the recorded one
+ * @param acceptedStatuses if LynseDB's response is wrong, the statuses that are accepted in
+ *     addition to the recorded one
  * @param responseJson the recorded body, or null if it was binary or is entirely volatile
  */
 record Exchange(
@@ -64,25 +70,32 @@ record Exchange(
     }
 
     ApiResponse send(Api api, String directory) throws IOException {
-        byte[] sent = body == null ? new byte[0] : replaceInBytes(body, DIRECTORY_PLACEHOLDER, directory);
+        byte[] sent =
+                body == null ? new byte[0] : replaceInBytes(body, DIRECTORY_PLACEHOLDER, directory);
         return api.send(method, path.replace(DIRECTORY_PLACEHOLDER, directory), headers, sent);
     }
 
     /** Substitutes text in a body. Recordings contain a placeholder for the server's directory. */
     static byte[] replaceInBytes(byte[] bytes, String from, String to) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
-        return text.contains(from) ? text.replace(from, to).getBytes(StandardCharsets.ISO_8859_1) : bytes;
+        return text.contains(from)
+                ? text.replace(from, to).getBytes(StandardCharsets.ISO_8859_1)
+                : bytes;
     }
 
     private static byte @Nullable [] body(JsonNode json) {
         if (json.has("body_json")) return Api.JSON.writeValueAsBytes(json.get("body_json"));
-        if (json.has("body_base64")) return Base64.getDecoder().decode(json.get("body_base64").stringValue());
+        if (json.has("body_base64")) {
+            return Base64.getDecoder().decode(json.get("body_base64").stringValue());
+        }
         return null;
     }
 
     private static Map<String, String> headers(JsonNode json) {
         var headers = new HashMap<String, String>();
-        json.get("headers").properties().forEach(header -> headers.put(header.getKey(), header.getValue().stringValue()));
+        json.get("headers")
+                .properties()
+                .forEach(header -> headers.put(header.getKey(), header.getValue().stringValue()));
         return Map.copyOf(headers);
     }
 

@@ -9,14 +9,19 @@ import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.SharedServers;
 import io.lynse.tests.processes.SharedServers.SharedCluster;
 import io.lynse.tests.processes.SharedServers.SharedNode;
-import java.io.IOException;
-import java.nio.file.Path;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replays the recordings against one node and against a coordinator with two groups. Every exchange must match or be on the list of unsupported exchanges, which may only shrink. */
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Replays the recordings against one node and against a coordinator with two groups. Every exchange
+ * must match or be on the list of unsupported exchanges, which may only shrink.
+ */
 @Tag("smoke")
 @ExtendWith(SharedServers.class)
 class RecordedExchangesE2E {
@@ -24,8 +29,7 @@ class RecordedExchangesE2E {
     /** The API key in the requests of the "single-auth" recording. */
     private static final String API_KEY = "sesame";
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     @Test
     void oneNode(SharedNode node) throws IOException {
@@ -35,7 +39,13 @@ class RecordedExchangesE2E {
     @Test
     void oneNodeWithAnApiKey() throws IOException {
         var place = Node.Address.loopback(FreePorts.find(1).getFirst());
-        try (Node node = Node.shard("single", place, Repository.freshDirectory("recorded-auth"), "--api-key", API_KEY)) {
+        try (Node node =
+                Node.shard(
+                        "single",
+                        place,
+                        Repository.freshDirectory("recorded-auth"),
+                        "--api-key",
+                        API_KEY)) {
             assertMatches(node.start().awaitReady().api(), "single-auth", "single-auth", directory);
             assertThat(node.output()).doesNotContain(API_KEY);
         }
@@ -58,9 +68,18 @@ class RecordedExchangesE2E {
      * @param differencesName the name of the list of intended differences
      * @param directory an empty directory that the server can write to
      */
-    private static void assertMatches(Api api, String recordingName, String differencesName, Path directory) throws IOException {
-        Recording recording = new Recording(differencesName, Recording.read(recordingName).exchanges());
-        Replay.Report report = new Replay(api, UnsupportedExchanges.read(recordingName), IntendedDifferences.read(differencesName), directory.toString()).run(recording);
+    private static void assertMatches(
+            Api api, String recordingName, String differencesName, Path directory)
+            throws IOException {
+        Recording recording =
+                new Recording(differencesName, Recording.read(recordingName).exchanges());
+        Replay.Report report =
+                new Replay(
+                                api,
+                                UnsupportedExchanges.read(recordingName),
+                                IntendedDifferences.read(differencesName),
+                                directory.toString())
+                        .run(recording);
         System.out.println(report.summary());
         assertThat(report.problems()).as(report.summary()).isEmpty();
     }

@@ -15,7 +15,10 @@ record Recording(String name, List<Exchange> exchanges) {
 
     static List<String> lines(String file) throws IOException {
         try (InputStream in = Recording.class.getResourceAsStream("/recorded/" + file)) {
-            return new String(Objects.requireNonNull(in, file).readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            return new String(
+                            Objects.requireNonNull(in, file).readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         }
     }
 }

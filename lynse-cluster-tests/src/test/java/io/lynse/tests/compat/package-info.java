@@ -1,4 +1,7 @@
-/** Checks API compatibility by replaying requests recorded against LynseDB and comparing the responses. */
+/**
+ * Checks API compatibility by replaying requests recorded against LynseDB and comparing the
+ * responses.
+ */
 @NullMarked
 package io.lynse.tests.compat;
 

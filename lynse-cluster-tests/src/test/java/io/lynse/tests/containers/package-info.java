@@ -1,4 +1,7 @@
-/** Tests of the container images and the Compose file. docker/check.sh tests the full Compose cluster. */
+/**
+ * Tests of the container images and the Compose file. docker/check.sh tests the full Compose
+ * cluster.
+ */
 @NullMarked
 package io.lynse.tests.containers;
 

@@ -1,6 +1,7 @@
 package io.lynse.tests.costs;
 
 import io.lynse.testkit.process.Node;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,21 +14,27 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures what a replica adds to the cost of writes. A group with a replica and a group without one alternate on the same machine, so that background load affects both. Each round fills a new collection.
+ * Measures what a replica adds to the cost of writes. A group with a replica and a group without
+ * one alternate on the same machine, so that background load affects both. Each round fills a new
+ * collection.
  *
- * <p>CPU time is that of the shard nodes, including their flushes and merges. The coordinator's CPU time is the same in both setups and would flatter the ratio, so it is reported separately.
+ * <p>CPU time is that of the shard nodes, including their flushes and merges. The coordinator's CPU
+ * time is the same in both setups and would flatter the ratio, so it is reported separately.
  */
 final class IngestBenchmark implements Benchmark {
 
     private static final int ROUNDS = Integer.getInteger("lynse.rounds", 9);
-    private static final int WARM_UP_ROUNDS = Integer.getInteger("lynse.warm-up-rounds", 25); // JIT compilation takes this long, and twice as long for two nodes as for one
+    // JIT compilation takes this long, and twice as long for two nodes as for one.
+    private static final int WARM_UP_ROUNDS = Integer.getInteger("lynse.warm-up-rounds", 25);
     private static final int ROWS = 50_000;
     private static final int SINGLE_WRITES = 2_000;
-    private static final double IDLE_CPU = 0.15; // fraction of a core, for all nodes of a cluster together
+    // Fraction of a core, for all nodes of a cluster together.
+    private static final double IDLE_CPU = 0.15;
     private static final int POLLS_MAX = 120;
 
     /** One round of one setup. CPU time is in microseconds per row. */
-    private record Round(double rowsPerSecond, double primaryCpu, double replicaCpu, double coordinatorCpu) {
+    private record Round(
+            double rowsPerSecond, double primaryCpu, double replicaCpu, double coordinatorCpu) {
 
         double shardsCpu() {
             return primaryCpu + replicaCpu;
@@ -42,11 +49,14 @@ final class IngestBenchmark implements Benchmark {
     public List<Measurement> measure(Path directory) throws IOException, InterruptedException {
         var alone = new ArrayList<Round>();
         var replicated = new ArrayList<Round>();
-        try (var one = new ServerCluster(directory.resolve("alone"), 1, 1, Map.of()); var two = new ServerCluster(directory.resolve("replicated"), 1, 2, Map.of())) {
+        try (var one = new ServerCluster(directory.resolve("alone"), 1, 1, Map.of());
+                var two = new ServerCluster(directory.resolve("replicated"), 1, 2, Map.of())) {
             for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
                 Round first = ingest(one);
                 Round second = ingest(two);
-                System.out.printf("round %d%s: alone %s, replicated %s%n", round, round < 0 ? ", warm-up" : "", first, second);
+                System.out.printf(
+                        "round %d%s: alone %s, replicated %s%n",
+                        round, round < 0 ? ", warm-up" : "", first, second);
                 if (round < 0) continue;
                 alone.add(first);
                 replicated.add(second);
@@ -56,16 +66,43 @@ final class IngestBenchmark implements Benchmark {
             double cpu = median(alone, Round::shardsCpu);
             return List.of(
                     Measurement.informational("rows per second, primary alone", rate, ""),
-                    Measurement.informational("rows per second, primary and replica", median(replicated, Round::rowsPerSecond), ""),
-                    Measurement.atLeast(45, "throughput ratio", 100 * median(replicated, Round::rowsPerSecond) / rate, "%"),
+                    Measurement.informational(
+                            "rows per second, primary and replica",
+                            median(replicated, Round::rowsPerSecond),
+                            ""),
+                    Measurement.atLeast(
+                            45,
+                            "throughput ratio",
+                            100 * median(replicated, Round::rowsPerSecond) / rate,
+                            "%"),
                     Measurement.informational("CPU per row, primary alone", cpu, "us"),
-                    Measurement.informational("CPU per row, primary and replica", median(replicated, Round::shardsCpu), "us"),
-                    Measurement.atMost(2.0, "CPU ratio", median(replicated, Round::shardsCpu) / cpu, ""),
-                    Measurement.informational("CPU per row, primary of the replicated group", median(replicated, Round::primaryCpu), "us"),
-                    Measurement.informational("CPU per row, replica", median(replicated, Round::replicaCpu), "us"),
-                    Measurement.informational("CPU ratio including the coordinators", median(replicated, Round::clusterCpu) / median(alone, Round::clusterCpu), ""),
-                    Measurement.atMost(10, "one row acknowledged by both, idle, p50", millis[millis.length / 2], "ms"),
-                    Measurement.atMost(40, "one row acknowledged by both, idle, p99", millis[millis.length * 99 / 100], "ms"));
+                    Measurement.informational(
+                            "CPU per row, primary and replica",
+                            median(replicated, Round::shardsCpu),
+                            "us"),
+                    Measurement.atMost(
+                            2.0, "CPU ratio", median(replicated, Round::shardsCpu) / cpu, ""),
+                    Measurement.informational(
+                            "CPU per row, primary of the replicated group",
+                            median(replicated, Round::primaryCpu),
+                            "us"),
+                    Measurement.informational(
+                            "CPU per row, replica", median(replicated, Round::replicaCpu), "us"),
+                    Measurement.informational(
+                            "CPU ratio including the coordinators",
+                            median(replicated, Round::clusterCpu)
+                                    / median(alone, Round::clusterCpu),
+                            ""),
+                    Measurement.atMost(
+                            10,
+                            "one row acknowledged by both, idle, p50",
+                            millis[millis.length / 2],
+                            "ms"),
+                    Measurement.atMost(
+                            40,
+                            "one row acknowledged by both, idle, p99",
+                            millis[millis.length * 99 / 100],
+                            "ms"));
         }
     }
 
@@ -81,10 +118,17 @@ final class IngestBenchmark implements Benchmark {
         double seconds = (System.nanoTime() - start) / 1e9;
         rows.post("/checkpoint", Map.of()).orFail("checkpoint");
         awaitIdle(cluster.shards());
-        return new Round(ROWS / seconds, primary.getAsDouble(), replica.getAsDouble(), coordinator.getAsDouble());
+        return new Round(
+                ROWS / seconds,
+                primary.getAsDouble(),
+                replica.getAsDouble(),
+                coordinator.getAsDouble());
     }
 
-    /** Returns a supplier of the CPU time that the nodes have used since this call, in microseconds per row of a round. */
+    /**
+     * Returns a supplier of the CPU time that the nodes have used since this call, in microseconds
+     * per row of a round.
+     */
     private static DoubleSupplier cpuFromNow(List<Node> nodes) {
         double before = ServerCluster.cpuSeconds(nodes);
         return () -> (ServerCluster.cpuSeconds(nodes) - before) * 1e6 / ROWS;
@@ -101,13 +145,21 @@ final class IngestBenchmark implements Benchmark {
         }
     }
 
-    /** Sends single-row writes sequentially over one connection. Returns their latencies in milliseconds, sorted. */
+    /**
+     * Sends single-row writes sequentially over one connection. Returns their latencies in
+     * milliseconds, sorted.
+     */
     private static double[] measureSingleWrites(ServerCluster cluster) throws IOException {
         RowLoader rows = RowLoader.recreate(cluster, "single");
         var random = new Random(11);
         var millis = new double[SINGLE_WRITES];
         for (int i = -SINGLE_WRITES; i < SINGLE_WRITES; i++) {
-            Map<String, ?> body = Map.of("ids", List.of(i + SINGLE_WRITES), "vectors", List.of(RowLoader.vector(random)));
+            Map<String, ?> body =
+                    Map.of(
+                            "ids",
+                            List.of(i + SINGLE_WRITES),
+                            "vectors",
+                            List.of(RowLoader.vector(random)));
             long start = System.nanoTime();
             rows.post("/add", body).orFail("add");
             if (i >= 0) millis[i] = (System.nanoTime() - start) / 1e6;

@@ -47,16 +47,25 @@ record Measurement(String name, double value, String unit, Target target) {
     /** Formats the measurement as a Markdown table row. */
     @Override
     public String toString() {
-        String targetText = switch (target) {
-            case Target.AtLeast(double min) -> "at least " + format(min);
-            case Target.AtMost(double max) -> "at most " + format(max);
-            case Target.None() -> "";
-        };
-        return "| %s | %s%s | %s%s |".formatted(name, format(value), unit.isEmpty() ? "" : " " + unit, targetText, passes() ? "" : ": FAILED");
+        String targetText =
+                switch (target) {
+                    case Target.AtLeast(double min) -> "at least " + format(min);
+                    case Target.AtMost(double max) -> "at most " + format(max);
+                    case Target.None() -> "";
+                };
+        return "| %s | %s%s | %s%s |"
+                .formatted(
+                        name,
+                        format(value),
+                        unit.isEmpty() ? "" : " " + unit,
+                        targetText,
+                        passes() ? "" : ": FAILED");
     }
 
     private static String format(double value) {
-        if (value == Math.rint(value) || Math.abs(value) >= 100) return String.format(Locale.ROOT, "%,.0f", value);
+        if (value == Math.rint(value) || Math.abs(value) >= 100) {
+            return String.format(Locale.ROOT, "%,.0f", value);
+        }
         return String.format(Locale.ROOT, Math.abs(value) < 10 ? "%.2f" : "%.1f", value);
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.BinaryBodyBuilder;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,7 +19,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** A collection with 384 dimensions and about 150 bytes of fields per row, and the requests that fill it. Every batch reuses the same vectors with different ids. */
+/**
+ * A collection with 384 dimensions and about 150 bytes of fields per row, and the requests that
+ * fill it. Every batch reuses the same vectors with different ids.
+ */
 record RowLoader(Api api, String collection) {
 
     static final int DIMENSION = 384;
@@ -31,7 +35,8 @@ record RowLoader(Api api, String collection) {
         var random = new Random(7);
         var body = new BinaryBodyBuilder();
         for (int row = 0; row < BATCH; row++) body.vector(vector(random));
-        return body.fields(IntStream.range(0, BATCH).mapToObj(row -> fields(row, random)).toList()).bytes();
+        return body.fields(IntStream.range(0, BATCH).mapToObj(row -> fields(row, random)).toList())
+                .bytes();
     }
 
     static float[] vector(Random random) {
@@ -42,16 +47,35 @@ record RowLoader(Api api, String collection) {
 
     private static Map<String, ?> fields(int row, Random random) {
         var text = new StringBuilder();
-        while (text.length() < 100) text.append(Integer.toString(random.nextInt(1_000_000), Character.MAX_RADIX)).append(' ');
+        while (text.length() < 100) {
+            text.append(Integer.toString(random.nextInt(1_000_000), Character.MAX_RADIX))
+                    .append(' ');
+        }
         return Map.of("title", "row " + row, "text", text.toString(), "number", row);
     }
 
     /** Creates an empty collection, replacing any existing one. */
     static RowLoader recreate(ServerCluster cluster, String collection) {
         var rows = new RowLoader(cluster.api(), collection);
-        await().atMost(Duration.ofMinutes(2)).ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> rows.api.post("/create_database", Map.of("database_name", DATABASE)).status() == 200
-                        && rows.post("/required_collection", Map.of("dim", DIMENSION, "drop_if_exists", true)).status() == 200);
+        await().atMost(Duration.ofMinutes(2))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                rows.api
+                                                        .post(
+                                                                "/create_database",
+                                                                Map.of("database_name", DATABASE))
+                                                        .status()
+                                                == 200
+                                        && rows.post(
+                                                                "/required_collection",
+                                                                Map.of(
+                                                                        "dim",
+                                                                        DIMENSION,
+                                                                        "drop_if_exists",
+                                                                        true))
+                                                        .status()
+                                                == 200);
         return rows;
     }
 
@@ -70,20 +94,31 @@ record RowLoader(Api api, String collection) {
      */
     ApiResponse writeBatch(String verb, long first) throws IOException {
         String path = verb.equals("add") ? "/add_binary_ids" : "/upsert_binary";
-        return api.postBinary("%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
-                .formatted(path, DATABASE, collection, DIMENSION, BATCH, first), BODY);
+        return api.postBinary(
+                "%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
+                        .formatted(path, DATABASE, collection, DIMENSION, BATCH, first),
+                BODY);
     }
 
-    /** Adds {@code count} rows with ids starting at {@code first}, over several connections. Returns when all are acknowledged. */
+    /**
+     * Adds {@code count} rows with ids starting at {@code first}, over several connections. Returns
+     * when all are acknowledged.
+     */
     void addRows(long first, int count) throws IOException {
         var next = new AtomicLong(first);
-        Callable<Long> connection = () -> {
-            long id = next.getAndAdd(BATCH);
-            for (; id < first + count; id = next.getAndAdd(BATCH)) writeBatch("add", id).orFail("add");
-            return id;
-        };
+        Callable<Long> connection =
+                () -> {
+                    long id = next.getAndAdd(BATCH);
+                    for (; id < first + count; id = next.getAndAdd(BATCH)) {
+                        writeBatch("add", id).orFail("add");
+                    }
+                    return id;
+                };
         try (var threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-            for (Future<Long> done : threads.invokeAll(Collections.nCopies(CONNECTIONS, connection))) done.get();
+            for (Future<Long> done :
+                    threads.invokeAll(Collections.nCopies(CONNECTIONS, connection))) {
+                done.get();
+            }
         } catch (ExecutionException failed) {
             throw new IOException("not all rows were added", failed);
         } catch (InterruptedException interrupted) {

@@ -2,6 +2,7 @@ package io.lynse.tests.faults;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ final class AvailabilityProbe implements AutoCloseable {
     private final Api api;
     private final Supplier<Request> next;
     private final Thread thread;
-    private final List<Long> successes = new ArrayList<>(); // completion times, from System.nanoTime; guarded by itself
+    // Completion times, from System.nanoTime; guarded by itself.
+    private final List<Long> successes = new ArrayList<>();
     private final List<String> failures = new ArrayList<>(); // guarded by successes
     private long longestNanos; // guarded by successes
     private volatile boolean stopped;
@@ -38,8 +40,11 @@ final class AvailabilityProbe implements AutoCloseable {
             long now = System.nanoTime();
             synchronized (successes) {
                 longestNanos = Math.max(longestNanos, now - sentAt);
-                if (failure.isEmpty()) successes.add(now);
-                else failures.add(failure);
+                if (failure.isEmpty()) {
+                    successes.add(now);
+                } else {
+                    failures.add(failure);
+                }
             }
             LockSupport.parkNanos(REQUEST_INTERVAL_NANOS);
         }
@@ -68,7 +73,10 @@ final class AvailabilityProbe implements AutoCloseable {
         }
     }
 
-    /** Returns the longest time without a successful response between {@code since} and {@code until}, in seconds. */
+    /**
+     * Returns the longest time without a successful response between {@code since} and {@code
+     * until}, in seconds.
+     */
     double gap(long since, long until) {
         synchronized (successes) {
             long gap = 0;

@@ -46,7 +46,8 @@ record Fault(Kind kind, Victim victim, long afterMillis, long durationMillis, lo
                     yield seed % 2 == 0 ? all.subList(0, half) : all.subList(half, all.size());
                 }
                 case PAUSE, PARTITION -> shuffled(Victim.ALL, random).subList(0, 2);
-                case FULL_DISK, SLOW_DISK, STUCK_DISK -> shuffled(Victim.SHARDS, random).subList(0, 1);
+                case FULL_DISK, SLOW_DISK, STUCK_DISK ->
+                        shuffled(Victim.SHARDS, random).subList(0, 1);
                 case CLOCK_JUMP -> shuffled(Victim.ALL, random).subList(0, 1);
             };
         }
@@ -72,7 +73,9 @@ record Fault(Kind kind, Victim victim, long afterMillis, long durationMillis, lo
     }
 
     /**
-     * Returns a deterministic fault schedule. An even seed kills nodes in half of the roles, and the following odd seed kills the other half. The schedule also has faults of every other possible kind.
+     * Returns a deterministic fault schedule. An even seed kills nodes in half of the roles, and
+     * the following odd seed kills the other half. The schedule also has faults of every other
+     * possible kind.
      *
      * @param lengthMillis the approximate time from the first fault to the end of the last
      */
@@ -81,11 +84,27 @@ record Fault(Kind kind, Victim victim, long afterMillis, long durationMillis, lo
         var faults = new ArrayList<Fault>();
         for (Kind kind : Kind.values()) {
             if (!possible.contains(kind)) continue;
-            for (Victim victim : kind.victims(seed, random)) faults.add(new Fault(kind, victim, 0, random.nextInt(kind.minMillis, kind.maxMillis), random.nextLong()));
+            for (Victim victim : kind.victims(seed, random)) {
+                faults.add(
+                        new Fault(
+                                kind,
+                                victim,
+                                0,
+                                random.nextInt(kind.minMillis, kind.maxMillis),
+                                random.nextLong()));
+            }
         }
         Collections.shuffle(faults, random);
         long intervalMillis = lengthMillis / faults.size();
-        return IntStream.range(0, faults.size()).mapToObj(i -> faults.get(i).after(random.nextLong(intervalMillis / 2, intervalMillis + intervalMillis / 2))).toList();
+        return IntStream.range(0, faults.size())
+                .mapToObj(
+                        i ->
+                                faults.get(i)
+                                        .after(
+                                                random.nextLong(
+                                                        intervalMillis / 2,
+                                                        intervalMillis + intervalMillis / 2)))
+                .toList();
     }
 
     private Fault after(long millis) {

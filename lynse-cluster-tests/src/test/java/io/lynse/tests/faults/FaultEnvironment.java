@@ -2,6 +2,9 @@ package io.lynse.tests.faults;
 
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/** The fault injection facilities of this machine. Unsupported kinds of fault are skipped and reported with the reason. */
+/**
+ * The fault injection facilities of this machine. Unsupported kinds of fault are skipped and
+ * reported with the reason.
+ */
 final class FaultEnvironment implements AutoCloseable {
 
-    private static final Set<Fault.Kind> DISKS = EnumSet.of(Fault.Kind.FULL_DISK, Fault.Kind.SLOW_DISK, Fault.Kind.STUCK_DISK);
+    private static final Set<Fault.Kind> DISKS =
+            EnumSet.of(Fault.Kind.FULL_DISK, Fault.Kind.SLOW_DISK, Fault.Kind.STUCK_DISK);
 
     private final Path directory;
     private final Map<Fault.Kind, String> skippedFaults = new EnumMap<>(Fault.Kind.class);
@@ -31,7 +37,8 @@ final class FaultEnvironment implements AutoCloseable {
      */
     FaultEnvironment(Path directory, int nodeCount) {
         this.directory = directory;
-        network = trySetup(EnumSet.of(Fault.Kind.PARTITION), () -> NamespaceNetwork.open(nodeCount));
+        network =
+                trySetup(EnumSet.of(Fault.Kind.PARTITION), () -> NamespaceNetwork.open(nodeCount));
         clocks = trySetup(EnumSet.of(Fault.Kind.CLOCK_JUMP), () -> WallClock.compile(directory));
         tryDisks();
     }
@@ -40,10 +47,14 @@ final class FaultEnvironment implements AutoCloseable {
         this.directory = directory;
         network = null;
         clocks = null;
-        EnumSet.complementOf(EnumSet.of(Fault.Kind.KILL, Fault.Kind.PAUSE)).forEach(kind -> skippedFaults.put(kind, "not requested"));
+        EnumSet.complementOf(EnumSet.of(Fault.Kind.KILL, Fault.Kind.PAUSE))
+                .forEach(kind -> skippedFaults.put(kind, "not requested"));
     }
 
-    /** Returns an environment with only process faults. Nodes use the host's network, disks and clock. */
+    /**
+     * Returns an environment with only process faults. Nodes use the host's network, disks and
+     * clock.
+     */
     static FaultEnvironment processesOnly(Path directory) {
         return new FaultEnvironment(directory);
     }
@@ -57,15 +68,17 @@ final class FaultEnvironment implements AutoCloseable {
     }
 
     private void tryDisks() {
-        trySetup(DISKS, () -> {
-            Path mountPoint = directory.resolve("disk");
-            try (LoopDisk disk = LoopDisk.mount(mountPoint)) {
-                disk.freeze();
-                disk.thaw();
-            }
-            Files.delete(directory.resolve("disk.img"));
-            return mountPoint;
-        });
+        trySetup(
+                DISKS,
+                () -> {
+                    Path mountPoint = directory.resolve("disk");
+                    try (LoopDisk disk = LoopDisk.mount(mountPoint)) {
+                        disk.freeze();
+                        disk.thaw();
+                    }
+                    Files.delete(directory.resolve("disk.img"));
+                    return mountPoint;
+                });
     }
 
     private interface Setup<T> {
@@ -76,7 +89,8 @@ final class FaultEnvironment implements AutoCloseable {
         try {
             return setup.run();
         } catch (IOException unsupported) {
-            kinds.forEach(kind -> skippedFaults.put(kind, String.valueOf(unsupported.getMessage())));
+            kinds.forEach(
+                    kind -> skippedFaults.put(kind, String.valueOf(unsupported.getMessage())));
             return null;
         }
     }
@@ -93,12 +107,17 @@ final class FaultEnvironment implements AutoCloseable {
 
     /** Returns an address for each node, on the partitionable network if there is one. */
     List<Node.Address> nodeAddresses(int count) {
-        if (network == null) return FreePorts.find(count).stream().map(Node.Address::loopback).toList();
+        if (network == null) {
+            return FreePorts.find(count).stream().map(Node.Address::loopback).toList();
+        }
         return IntStream.range(0, count).mapToObj(network::nodeAddress).toList();
     }
 
     NamespaceNetwork network() {
-        if (network == null) throw new IllegalStateException("network partitions are not supported: " + skippedFaults);
+        if (network == null) {
+            throw new IllegalStateException(
+                    "network partitions are not supported: " + skippedFaults);
+        }
         return network;
     }
 

@@ -3,6 +3,7 @@ package io.lynse.tests.faults;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.tests.faults.Fault.Victim;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +17,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Injects a schedule of faults, each on its own thread. Afterwards every node is running, and the network, disks and clocks are restored. */
+/**
+ * Injects a schedule of faults, each on its own thread. Afterwards every node is running, and the
+ * network, disks and clocks are restored.
+ */
 final class FaultInjector {
 
     /** Longer than any other fault plus an election, so that a victim becomes available in time. */
     private static final Duration VICTIM_TIMEOUT = Duration.ofSeconds(45);
+
     private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(15);
     private static final long POLL_MILLIS = 100;
     private static final int JUMP_SECONDS_MAX = 3_600;
@@ -31,7 +36,9 @@ final class FaultInjector {
 
     private final FaultEnvironment environment;
     private final LiveCluster cluster;
-    private final Set<Member> affected = new HashSet<>(); // one fault per node at a time, because a paused process or one with a stuck disk cannot be killed
+    // One fault per node at a time, because a paused process or one with a stuck disk cannot be
+    // killed.
+    private final Set<Member> affected = new HashSet<>();
     private final List<String> history = Collections.synchronizedList(new ArrayList<>());
     private final List<String> errors = Collections.synchronizedList(new ArrayList<>());
     private final long startNanos = System.nanoTime();
@@ -47,23 +54,30 @@ final class FaultInjector {
             List<Future<?>> running = new ArrayList<>();
             for (Fault fault : plan) {
                 TimeUnit.MILLISECONDS.sleep(fault.afterMillis());
-                running.add(threads.submit(() -> {
-                    inject(fault);
-                    return null;
-                }));
+                running.add(
+                        threads.submit(
+                                () -> {
+                                    inject(fault);
+                                    return null;
+                                }));
             }
             for (Future<?> injection : running) injection.get();
         } catch (ExecutionException failed) {
-            throw new AssertionError("failed to inject a fault; history so far:\n" + String.join("\n", history), failed.getCause());
+            throw new AssertionError(
+                    "failed to inject a fault; history so far:\n" + String.join("\n", history),
+                    failed.getCause());
         }
     }
 
     /**
-     * Kills a primary in the given window, and restarts it after another member is promoted. Must not overlap with other faults, which could prevent the promotion.
+     * Kills a primary in the given window, and restarts it after another member is promoted. Must
+     * not overlap with other faults, which could prevent the promotion.
      *
-     * @return whether a member was promoted; none is if the primary had already removed its replica from the in-sync set
+     * @return whether a member was promoted; none is if the primary had already removed its replica
+     *     from the in-sync set
      */
-    boolean killPrimary(CrashWindow window, Random random) throws IOException, InterruptedException {
+    boolean killPrimary(CrashWindow window, Random random)
+            throws IOException, InterruptedException {
         List<Member> primaries = primaries();
         Member primary = primaries.get(random.nextInt(primaries.size()));
         environment.network().partition(primary.number(), window.partition(cluster, primary));
@@ -71,20 +85,24 @@ final class FaultInjector {
         log(primary, Victim.PRIMARY, "is killed " + window);
         primary.node().kill();
         boolean replaced = awaitPromotion(primary);
-        environment.network().heal(primary.number()); // not earlier, because the kernel keeps sending the dead process's buffered data
+        // Not earlier, because the kernel keeps sending the dead process's buffered data.
+        environment.network().heal(primary.number());
         restart(primary, Victim.PRIMARY);
         return replaced;
     }
 
     private boolean awaitPromotion(Member primary) throws InterruptedException {
-        for (double end = elapsedSeconds() + PROMOTION_TIMEOUT.toSeconds(); elapsedSeconds() < end; TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+        for (double end = elapsedSeconds() + PROMOTION_TIMEOUT.toSeconds();
+                elapsedSeconds() < end;
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
             if (!primaries().contains(primary)) return true;
         }
         return false;
     }
 
     private List<Member> primaries() {
-        return await().atMost(VICTIM_TIMEOUT).until(() -> cluster.withRole(Victim.PRIMARY), known -> !known.isEmpty());
+        return await().atMost(VICTIM_TIMEOUT)
+                .until(() -> cluster.withRole(Victim.PRIMARY), known -> !known.isEmpty());
     }
 
     /** Returns the history of injected faults, one line per event. */
@@ -92,7 +110,10 @@ final class FaultInjector {
         return copy(history);
     }
 
-    /** Returns the faults that could not be injected and the nodes that exited unexpectedly. Empty for a valid run. */
+    /**
+     * Returns the faults that could not be injected and the nodes that exited unexpectedly. Empty
+     * for a valid run.
+     */
     List<String> errors() {
         return copy(errors);
     }
@@ -105,7 +126,9 @@ final class FaultInjector {
 
     private void inject(Fault fault) throws IOException, InterruptedException {
         var random = new Random(fault.seed());
-        for (double end = elapsedSeconds() + VICTIM_TIMEOUT.toSeconds(); elapsedSeconds() < end; TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+        for (double end = elapsedSeconds() + VICTIM_TIMEOUT.toSeconds();
+                elapsedSeconds() < end;
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
             List<Member> candidates = new ArrayList<>(cluster.withRole(fault.victim()));
             Collections.shuffle(candidates, random);
             for (Member member : candidates) {
@@ -118,7 +141,9 @@ final class FaultInjector {
                 return;
             }
         }
-        errors.add("%8.3f s  %s found no healthy %s".formatted(elapsedSeconds(), fault.kind(), fault.victim()));
+        errors.add(
+                "%8.3f s  %s found no healthy %s"
+                        .formatted(elapsedSeconds(), fault.kind(), fault.victim()));
     }
 
     private boolean claim(Member member) {
@@ -133,8 +158,13 @@ final class FaultInjector {
         }
     }
 
-    private void inject(Fault fault, Member member, Random random) throws IOException, InterruptedException {
-        if (!member.node().isAlive()) errors.add("%8.3f s  %s exited unexpectedly".formatted(elapsedSeconds(), member.node().name()));
+    private void inject(Fault fault, Member member, Random random)
+            throws IOException, InterruptedException {
+        if (!member.node().isAlive()) {
+            errors.add(
+                    "%8.3f s  %s exited unexpectedly"
+                            .formatted(elapsedSeconds(), member.node().name()));
+        }
         Duration duration = Duration.ofMillis(fault.durationMillis());
         Victim victim = fault.victim();
         switch (fault.kind()) {
@@ -144,21 +174,55 @@ final class FaultInjector {
                 Thread.sleep(duration);
                 restart(member, victim);
             }
-            case PAUSE -> injectFor(member, victim, "is paused", duration, member.node()::pause, member.node()::resume);
+            case PAUSE ->
+                    injectFor(
+                            member,
+                            victim,
+                            "is paused",
+                            duration,
+                            member.node()::pause,
+                            member.node()::resume);
             case PARTITION -> {
                 Partition partition = cut(member, random);
-                injectFor(member, victim, "is partitioned: " + partition, duration, () -> environment.network().partition(member.number(), partition), () -> environment.network().heal(member.number()));
+                injectFor(
+                        member,
+                        victim,
+                        "is partitioned: " + partition,
+                        duration,
+                        () -> environment.network().partition(member.number(), partition),
+                        () -> environment.network().heal(member.number()));
             }
-            case FULL_DISK -> injectFor(member, victim, "has a full disk", duration, member.disk()::exhaustSpace, member.disk()::freeSpace);
-            case STUCK_DISK -> injectFor(member, victim, "has a stuck disk", duration, member.disk()::freeze, member.disk()::thaw);
+            case FULL_DISK ->
+                    injectFor(
+                            member,
+                            victim,
+                            "has a full disk",
+                            duration,
+                            member.disk()::exhaustSpace,
+                            member.disk()::freeSpace);
+            case STUCK_DISK ->
+                    injectFor(
+                            member,
+                            victim,
+                            "has a stuck disk",
+                            duration,
+                            member.disk()::freeze,
+                            member.disk()::thaw);
             case SLOW_DISK -> {
                 log(member, victim, "has a slow disk");
                 member.disk().slowDown(duration);
                 log(member, victim, "no longer has a slow disk");
             }
             case CLOCK_JUMP -> {
-                Duration offset = Duration.ofSeconds(random.nextInt(-JUMP_SECONDS_MAX, JUMP_SECONDS_MAX));
-                injectFor(member, victim, "has a clock that is off by " + offset, duration, () -> member.clock().set(offset), () -> member.clock().set(Duration.ZERO));
+                Duration offset =
+                        Duration.ofSeconds(random.nextInt(-JUMP_SECONDS_MAX, JUMP_SECONDS_MAX));
+                injectFor(
+                        member,
+                        victim,
+                        "has a clock that is off by " + offset,
+                        duration,
+                        () -> member.clock().set(offset),
+                        () -> member.clock().set(Duration.ZERO));
             }
         }
     }
@@ -169,7 +233,14 @@ final class FaultInjector {
         log(member, victim, "is up");
     }
 
-    private void injectFor(Member member, Victim victim, String description, Duration duration, FaultAction begin, FaultAction end) throws IOException, InterruptedException {
+    private void injectFor(
+            Member member,
+            Victim victim,
+            String description,
+            Duration duration,
+            FaultAction begin,
+            FaultAction end)
+            throws IOException, InterruptedException {
         log(member, victim, description);
         begin.run();
         try {
@@ -180,21 +251,31 @@ final class FaultInjector {
         log(member, victim, "recovered from: " + description);
     }
 
-    /** Chooses a partition: from all nodes and clients, from all nodes only, from its own group, from all nodes of its own kind, or from all nodes of the other kind. */
+    /**
+     * Chooses a partition: from all nodes and clients, from all nodes only, from its own group,
+     * from all nodes of its own kind, or from all nodes of the other kind.
+     */
     private Partition cut(Member member, Random random) {
         boolean isCoordinator = cluster.coordinators().contains(member);
         List<Member> sameKind = isCoordinator ? cluster.coordinators() : cluster.shards();
         List<Member> group = isCoordinator ? sameKind : cluster.group(cluster.groupOf(member));
         int shape = random.nextInt(5);
-        List<Member> others = new ArrayList<>(switch (shape) {
-            case 0, 1 -> cluster.members();
-            case 2 -> group;
-            case 3 -> sameKind;
-            default -> isCoordinator ? cluster.shards() : cluster.coordinators();
-        });
+        List<Member> others =
+                new ArrayList<>(
+                        switch (shape) {
+                            case 0, 1 -> cluster.members();
+                            case 2 -> group;
+                            case 3 -> sameKind;
+                            default -> isCoordinator ? cluster.shards() : cluster.coordinators();
+                        });
         others.remove(member);
-        Partition.Direction direction = Partition.Direction.values()[random.nextInt(Partition.Direction.values().length)];
-        return new Partition(others.stream().map(Member::number).toList(), shape == 0, direction, random.nextBoolean());
+        Partition.Direction direction =
+                Partition.Direction.values()[random.nextInt(Partition.Direction.values().length)];
+        return new Partition(
+                others.stream().map(Member::number).toList(),
+                shape == 0,
+                direction,
+                random.nextBoolean());
     }
 
     private double elapsedSeconds() {
@@ -202,6 +283,8 @@ final class FaultInjector {
     }
 
     private void log(Member member, Victim victim, String description) {
-        history.add("%8.3f s  %s (%s) %s".formatted(elapsedSeconds(), member.node().name(), victim, description));
+        history.add(
+                "%8.3f s  %s (%s) %s"
+                        .formatted(elapsedSeconds(), member.node().name(), victim, description));
     }
 }

@@ -5,6 +5,12 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.ClusterBuilder;
 import io.lynse.testkit.process.Node;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,11 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
-/** A cluster of two coordinators and three shard groups, each with a primary and a replica. The primaries are the initial metadata owners. */
+/**
+ * A cluster of two coordinators and three shard groups, each with a primary and a replica. The
+ * primaries are the initial metadata owners.
+ */
 final class LiveCluster implements AutoCloseable {
 
     static final int GROUPS = 3;
@@ -39,11 +45,15 @@ final class LiveCluster implements AutoCloseable {
      * @param jvm the JVM options of every node; see {@link Member}
      * @param coordinatorFlags additional flags for the coordinators
      */
-    LiveCluster(FaultEnvironment environment, Path directory, String jvm, List<String> coordinatorFlags) throws IOException {
+    LiveCluster(
+            FaultEnvironment environment, Path directory, String jvm, List<String> coordinatorFlags)
+            throws IOException {
         // Verification reads all rows of every member in one request.
-        ClusterBuilder builder = Cluster.builder(directory).shardFlags("--max-top-k", "0")
-                .coordinatorFlags(coordinatorFlags.toArray(String[]::new))
-                .places(environment::nodeAddresses);
+        ClusterBuilder builder =
+                Cluster.builder(directory)
+                        .shardFlags("--max-top-k", "0")
+                        .coordinatorFlags(coordinatorFlags.toArray(String[]::new))
+                        .places(environment::nodeAddresses);
         var names = new ArrayList<String>();
         for (int group = 0; group < GROUPS; group++) {
             List<String> members = lettered("sg" + group, GROUP_SIZE);
@@ -55,9 +65,29 @@ final class LiveCluster implements AutoCloseable {
         names.addAll(coordinatorNames);
         var clocks = new HashMap<String, @Nullable WallClock>();
         for (String name : names) clocks.put(name, environment.clock(name));
-        cluster = builder.customize(names, node -> node.withEnvironment(Member.environment(jvm, clocks.get(node.name())))).build();
-        for (Node node : cluster.shards()) shards.add(new Member(shards.size(), node, environment.disk(node.dataDirectory()), clocks.get(node.name())));
-        for (Node node : cluster.coordinators()) coordinators.add(new Member(shards.size() + coordinators.size(), node, null, clocks.get(node.name())));
+        cluster =
+                builder.customize(
+                                names,
+                                node ->
+                                        node.withEnvironment(
+                                                Member.environment(jvm, clocks.get(node.name()))))
+                        .build();
+        for (Node node : cluster.shards()) {
+            shards.add(
+                    new Member(
+                            shards.size(),
+                            node,
+                            environment.disk(node.dataDirectory()),
+                            clocks.get(node.name())));
+        }
+        for (Node node : cluster.coordinators()) {
+            coordinators.add(
+                    new Member(
+                            shards.size() + coordinators.size(),
+                            node,
+                            null,
+                            clocks.get(node.name())));
+        }
     }
 
     /** Returns {@code PREFIX-a}, {@code PREFIX-b} and so on. */
@@ -94,38 +124,84 @@ final class LiveCluster implements AutoCloseable {
     List<Member> withRole(Fault.Victim role) {
         return switch (role) {
             case PRIMARY -> shardsAt(groups(group -> List.of(group.path("primary"))));
-            case REPLICA -> shardsAt(groups(group -> group.path("replicas").valueStream().map(replica -> replica.path("uri")).toList()));
-            case METADATA_OWNER -> shardsAt(metadata().path("owners").valueStream().map(owner -> owner.path("uri")).toList());
+            case REPLICA ->
+                    shardsAt(
+                            groups(
+                                    group ->
+                                            group.path("replicas")
+                                                    .valueStream()
+                                                    .map(replica -> replica.path("uri"))
+                                                    .toList()));
+            case METADATA_OWNER ->
+                    shardsAt(
+                            metadata()
+                                    .path("owners")
+                                    .valueStream()
+                                    .map(owner -> owner.path("uri"))
+                                    .toList());
             case RAFT_LEADER -> shardsAt(List.of(metadata().path("leader")));
             case LEADING_COORDINATOR -> coordinators.stream().filter(this::isLeader).toList();
-            case STANDBY_COORDINATOR -> coordinators.stream().filter(member -> !isLeader(member)).toList();
+            case STANDBY_COORDINATOR ->
+                    coordinators.stream().filter(member -> !isLeader(member)).toList();
         };
     }
 
     /** Waits for a leading coordinator and returns it. */
     Member leader() {
-        return await().atMost(Duration.ofMinutes(5)).until(() -> withRole(Fault.Victim.LEADING_COORDINATOR), found -> !found.isEmpty()).getFirst();
+        return await().atMost(Duration.ofMinutes(5))
+                .until(() -> withRole(Fault.Victim.LEADING_COORDINATOR), found -> !found.isEmpty())
+                .getFirst();
     }
 
-    /** Returns a primary that suits the outage. If it must be the Raft leader, a switchover first makes the Raft leader the primary of its group. */
+    /**
+     * Returns a primary that suits the outage. If it must be the Raft leader, a switchover first
+     * makes the Raft leader the primary of its group.
+     */
     Member primary(Outage outage, Duration timeout) {
-        return await().atMost(timeout).ignoreExceptions().until(() -> {
-            List<Member> primaries = withRole(Fault.Victim.PRIMARY);
-            Member raftLeader = withRole(Fault.Victim.RAFT_LEADER).getFirst();
-            if (outage.appliesTo(true) && !primaries.contains(raftLeader)) {
-                leader().node().api().post("/cluster/switchover", Map.of("group", "sg" + groupOf(raftLeader), "to", raftLeader.node().uri()));
-                return List.<Member>of();
-            }
-            return primaries.stream().filter(primary -> outage.appliesTo(primary.equals(raftLeader))).toList();
-        }, found -> !found.isEmpty()).getFirst();
+        return await().atMost(timeout)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            List<Member> primaries = withRole(Fault.Victim.PRIMARY);
+                            Member raftLeader = withRole(Fault.Victim.RAFT_LEADER).getFirst();
+                            if (outage.appliesTo(true) && !primaries.contains(raftLeader)) {
+                                leader().node()
+                                        .api()
+                                        .post(
+                                                "/cluster/switchover",
+                                                Map.of(
+                                                        "group",
+                                                        "sg" + groupOf(raftLeader),
+                                                        "to",
+                                                        raftLeader.node().uri()));
+                                return List.<Member>of();
+                            }
+                            return primaries.stream()
+                                    .filter(primary -> outage.appliesTo(primary.equals(raftLeader)))
+                                    .toList();
+                        },
+                        found -> !found.isEmpty())
+                .getFirst();
     }
 
     private List<Member> shardsAt(List<JsonNode> uris) {
-        return shards.stream().filter(member -> uris.stream().anyMatch(uri -> uri.asString("").equals(member.node().uri()))).toList();
+        return shards.stream()
+                .filter(
+                        member ->
+                                uris.stream()
+                                        .anyMatch(
+                                                uri ->
+                                                        uri.asString("")
+                                                                .equals(member.node().uri())))
+                .toList();
     }
 
     private List<JsonNode> groups(Function<JsonNode, List<JsonNode>> uris) {
-        return fetchFromAnyCoordinator("/cluster_info?tables=false").path("shard_groups").valueStream().flatMap(group -> uris.apply(group).stream()).toList();
+        return fetchFromAnyCoordinator("/cluster_info?tables=false")
+                .path("shard_groups")
+                .valueStream()
+                .flatMap(group -> uris.apply(group).stream())
+                .toList();
     }
 
     private JsonNode metadata() {
@@ -133,16 +209,24 @@ final class LiveCluster implements AutoCloseable {
     }
 
     private boolean isLeader(Member coordinator) {
-        return fetchStatus(coordinator, "/coordinator_status").map(status -> status.path("leads").asBoolean(false)).orElse(false);
+        return fetchStatus(coordinator, "/coordinator_status")
+                .map(status -> status.path("leads").asBoolean(false))
+                .orElse(false);
     }
 
     private JsonNode fetchFromAnyCoordinator(String path) {
-        return coordinators.stream().map(coordinator -> fetchStatus(coordinator, path)).flatMap(Optional::stream).findFirst().orElse(MissingNode.getInstance());
+        return coordinators.stream()
+                .map(coordinator -> fetchStatus(coordinator, path))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(MissingNode.getInstance());
     }
 
     private static Optional<JsonNode> fetchStatus(Member coordinator, String path) {
         try {
-            return Optional.of(coordinator.node().api().withTimeout(STATUS_TIMEOUT).get(path)).filter(response -> response.status() == 200).map(response -> response.params());
+            return Optional.of(coordinator.node().api().withTimeout(STATUS_TIMEOUT).get(path))
+                    .filter(response -> response.status() == 200)
+                    .map(response -> response.params());
         } catch (IOException unresponsive) {
             return Optional.empty();
         }
@@ -150,27 +234,44 @@ final class LiveCluster implements AutoCloseable {
 
     // ---- health
 
-    /** Returns the current health problems. The list is empty when every node responds and every member is in sync. */
+    /**
+     * Returns the current health problems. The list is empty when every node responds and every
+     * member is in sync.
+     */
     List<String> healthProblems() {
         var healthProblems = new ArrayList<String>();
         for (Member coordinator : coordinators) {
-            JsonNode info = fetchStatus(coordinator, "/cluster_info?tables=false").orElse(MissingNode.getInstance());
-            if (info.isMissingNode()) healthProblems.add(coordinator.node().name() + " does not respond");
+            JsonNode info =
+                    fetchStatus(coordinator, "/cluster_info?tables=false")
+                            .orElse(MissingNode.getInstance());
+            if (info.isMissingNode()) {
+                healthProblems.add(coordinator.node().name() + " does not respond");
+            }
             info.path("degraded_reasons").forEach(reason -> healthProblems.add(reason.asString()));
             for (JsonNode group : info.path("shard_groups")) {
                 for (JsonNode replica : group.path("replicas")) {
-                    if (!replica.path("state").asString().equals("active")) healthProblems.add(replica.path("uri").asString() + " is " + replica.path("state").asString());
+                    if (!replica.path("state").asString().equals("active")) {
+                        healthProblems.add(
+                                replica.path("uri").asString()
+                                        + " is "
+                                        + replica.path("state").asString());
+                    }
                 }
             }
         }
-        if (coordinators.stream().filter(this::isLeader).count() != 1) healthProblems.add("there is not exactly one leading coordinator");
+        if (coordinators.stream().filter(this::isLeader).count() != 1) {
+            healthProblems.add("there is not exactly one leading coordinator");
+        }
         return healthProblems;
     }
 
     // ---- data placement
 
     int groupOf(Member shard) {
-        return IntStream.range(0, GROUPS).filter(group -> group(group).contains(shard)).findFirst().orElseThrow();
+        return IntStream.range(0, GROUPS)
+                .filter(group -> group(group).contains(shard))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

@@ -10,7 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 /** A small file-backed file system for one node's data. Requires root and loop devices. */
 final class LoopDisk implements AutoCloseable {
 
-    private static final long BYTES = 2L << 30; // the file is sparse, so unwritten blocks take no space
+    // The file is sparse, so unwritten blocks take no space.
+    private static final long BYTES = 2L << 30;
     private static final long FILLER_BYTES_MIN = 4096;
     private static final Duration FROZEN_INTERVAL = Duration.ofMillis(150);
     private static final Duration THAWED_INTERVAL = Duration.ofMillis(30);
@@ -72,7 +73,9 @@ final class LoopDisk implements AutoCloseable {
     void exhaustSpace() throws IOException {
         Files.createDirectories(filler());
         int pieces = 0;
-        for (long size = Long.highestOneBit(Files.getFileStore(directory).getUsableSpace()); size >= FILLER_BYTES_MIN; size /= 2) {
+        for (long size = Long.highestOneBit(Files.getFileStore(directory).getUsableSpace());
+                size >= FILLER_BYTES_MIN;
+                size /= 2) {
             try {
                 Shell.run("fallocate -l " + size + " " + filler().resolve("piece-" + pieces++));
             } catch (IOException tooLarge) {

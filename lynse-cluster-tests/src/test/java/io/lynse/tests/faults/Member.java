@@ -2,11 +2,13 @@ package io.lynse.tests.faults;
 
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One node and its fault injection facilities.
@@ -15,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param disk its own disk, or null if it uses the host's disk or stores no data
  * @param clock its own clock, or null if it uses the host's clock
  */
-record Member(int number, Node node, @Nullable LoopDisk disk, @Nullable WallClock clock) implements AutoCloseable {
+record Member(int number, Node node, @Nullable LoopDisk disk, @Nullable WallClock clock)
+        implements AutoCloseable {
 
     /** JVM options for fault runs, in which many nodes share a machine and nothing is timed. */
     static final String SMALL_JVM = LynseProcess.FAST_START_OPTIONS + " -Xmx192m";
+
     /** No JVM options other than the defaults of {@code bin/lynse}. */
     static final String SERVER_JVM = "";
 

@@ -1,11 +1,16 @@
 package io.lynse.tests.faults;
 
 import io.lynse.testkit.process.Node;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A test network with one network namespace and address per node, all bridged to the host. Packets are dropped or rejected in the node's own namespace, in one or both directions. The bridge also has its own namespace, so that the host's firewall does not interfere. Requires root. */
+/**
+ * A test network with one network namespace and address per node, all bridged to the host. Packets
+ * are dropped or rejected in the node's own namespace, in one or both directions. The bridge also
+ * has its own namespace, so that the host's firewall does not interfere. Requires root.
+ */
 final class NamespaceNetwork implements AutoCloseable {
 
     private static final int PORT = 7638;
@@ -54,7 +59,13 @@ final class NamespaceNetwork implements AutoCloseable {
         Shell.run("ip link set " + device + " up");
         for (int index = 0; index < nodeCount; index++) {
             String namespace = addNamespace(Integer.toString(index));
-            Shell.run("ip -n " + namespace + " link add eth0 type veth peer name p" + index + " netns " + bridge);
+            Shell.run(
+                    "ip -n "
+                            + namespace
+                            + " link add eth0 type veth peer name p"
+                            + index
+                            + " netns "
+                            + bridge);
             attachToBridge(bridge, "p" + index);
             Shell.run("ip -n " + namespace + " addr add " + host(index) + "/24 dev eth0");
             Shell.run("ip -n " + namespace + " link set eth0 up");
@@ -99,10 +110,15 @@ final class NamespaceNetwork implements AutoCloseable {
     }
 
     private void addRules(int index, String other, Partition partition) throws IOException {
-        var target = new ArrayList<>(List.of("-p", "tcp", "-j", partition.resets() ? "REJECT" : "DROP"));
+        var target =
+                new ArrayList<>(List.of("-p", "tcp", "-j", partition.resets() ? "REJECT" : "DROP"));
         if (partition.resets()) target.addAll(List.of("--reject-with", "tcp-reset"));
-        if (partition.direction() != Partition.Direction.OUT) addRule(index, List.of("-A", "INPUT", "-s", other), target);
-        if (partition.direction() != Partition.Direction.IN) addRule(index, List.of("-A", "OUTPUT", "-d", other), target);
+        if (partition.direction() != Partition.Direction.OUT) {
+            addRule(index, List.of("-A", "INPUT", "-s", other), target);
+        }
+        if (partition.direction() != Partition.Direction.IN) {
+            addRule(index, List.of("-A", "OUTPUT", "-d", other), target);
+        }
     }
 
     private void addRule(int index, List<String> match, List<String> target) throws IOException {

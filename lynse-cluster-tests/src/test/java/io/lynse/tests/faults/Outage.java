@@ -12,18 +12,25 @@ import java.util.stream.Stream;
  */
 enum Outage {
     KILLED_PRIMARY("kill -9 of a primary", Fault.Victim.PRIMARY, 1.0),
-    KILLED_RAFT_LEADER("kill -9 of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 2.5),
+    KILLED_RAFT_LEADER(
+            "kill -9 of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 2.5),
     KILLED_REPLICA("kill -9 of a replica", Fault.Victim.REPLICA, 1.0),
     STOPPED_PRIMARY("SIGSTOP of a primary", Fault.Victim.PRIMARY, 4.5),
-    STOPPED_RAFT_LEADER("SIGSTOP of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 4.5),
+    STOPPED_RAFT_LEADER(
+            "SIGSTOP of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 4.5),
     KILLED_COORDINATOR("kill -9 of the leading coordinator", Fault.Victim.LEADING_COORDINATOR, 1.0),
     KILLED_STANDBY("kill -9 of a standby coordinator", Fault.Victim.STANDBY_COORDINATOR, 1.0),
     SWITCHOVER("planned switchover", Fault.Victim.PRIMARY, 1.0),
-    SWITCHOVER_OF_RAFT_LEADER("planned switchover of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 1.0),
+    SWITCHOVER_OF_RAFT_LEADER(
+            "planned switchover of a primary that is the Raft leader",
+            Fault.Victim.RAFT_LEADER,
+            1.0),
     TERMINATED_PRIMARY("SIGTERM of a primary", Fault.Victim.PRIMARY, 1.0),
-    TERMINATED_RAFT_LEADER("SIGTERM of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 1.0),
+    TERMINATED_RAFT_LEADER(
+            "SIGTERM of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 1.0),
     STUCK_DISK("stuck disk of a primary", Fault.Victim.PRIMARY, 4.5),
-    STUCK_RAFT_LEADER("stuck disk of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 4.5),
+    STUCK_RAFT_LEADER(
+            "stuck disk of a primary that is the Raft leader", Fault.Victim.RAFT_LEADER, 4.5),
     FULL_DISK("full disk of a primary", Fault.Victim.PRIMARY, 4.5);
 
     private final String description;
@@ -41,7 +48,10 @@ enum Outage {
         return victim;
     }
 
-    /** Returns the allowed gap in writes, reads and searches. It applies to the affected group, or to every group if a coordinator fails. */
+    /**
+     * Returns the allowed gap in writes, reads and searches. It applies to the affected group, or
+     * to every group if a coordinator fails.
+     */
     double gapMaxSeconds() {
         return gapMaxSeconds;
     }
@@ -52,10 +62,14 @@ enum Outage {
     }
 
     boolean affectsCoordinator() {
-        return victim == Fault.Victim.LEADING_COORDINATOR || victim == Fault.Victim.STANDBY_COORDINATOR;
+        return victim == Fault.Victim.LEADING_COORDINATOR
+                || victim == Fault.Victim.STANDBY_COORDINATOR;
     }
 
-    /** Returns whether the clients use the standby coordinator in a round, counted from 0. Rounds alternate, unless the outage leaves only one coordinator. */
+    /**
+     * Returns whether the clients use the standby coordinator in a round, counted from 0. Rounds
+     * alternate, unless the outage leaves only one coordinator.
+     */
     boolean usesStandby(int round) {
         return affectsCoordinator() ? victim == Fault.Victim.LEADING_COORDINATOR : round % 2 == 1;
     }
@@ -71,12 +85,21 @@ enum Outage {
 
     void begin(LiveCluster cluster, Member victim, String group) throws IOException {
         switch (this) {
-            case KILLED_PRIMARY, KILLED_RAFT_LEADER, KILLED_REPLICA, KILLED_COORDINATOR, KILLED_STANDBY -> victim.node().kill();
+            case KILLED_PRIMARY,
+                    KILLED_RAFT_LEADER,
+                    KILLED_REPLICA,
+                    KILLED_COORDINATOR,
+                    KILLED_STANDBY ->
+                    victim.node().kill();
             case STOPPED_PRIMARY, STOPPED_RAFT_LEADER -> victim.node().pause();
             case TERMINATED_PRIMARY, TERMINATED_RAFT_LEADER -> victim.node().stop();
             case STUCK_DISK, STUCK_RAFT_LEADER -> victim.disk().freeze();
             case FULL_DISK -> victim.disk().exhaustSpace();
-            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> cluster.leader().node().api().call("/cluster/switchover", Map.of("group", group));
+            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER ->
+                    cluster.leader()
+                            .node()
+                            .api()
+                            .call("/cluster/switchover", Map.of("group", group));
         }
     }
 
@@ -85,7 +108,8 @@ enum Outage {
             case STOPPED_PRIMARY, STOPPED_RAFT_LEADER -> victim.node().resume();
             case STUCK_DISK, STUCK_RAFT_LEADER -> victim.disk().thaw();
             case FULL_DISK -> victim.disk().freeSpace();
-            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> {} // the old primary becomes a replica automatically
+            // The old primary becomes a replica automatically.
+            case SWITCHOVER, SWITCHOVER_OF_RAFT_LEADER -> {}
             default -> victim.node().start().awaitReady();
         }
     }
@@ -98,10 +122,15 @@ enum Outage {
         return selected().filter(Outage::affectsDisk).toList();
     }
 
-    /** Returns the outages selected with {@code -Dlynse.outages=KILLED_PRIMARY,STOPPED_PRIMARY}, or all by default. */
+    /**
+     * Returns the outages selected with {@code -Dlynse.outages=KILLED_PRIMARY,STOPPED_PRIMARY}, or
+     * all by default.
+     */
     private static Stream<Outage> selected() {
         String names = System.getProperty("lynse.outages", "");
-        return names.isEmpty() ? Stream.of(values()) : Stream.of(names.split(",")).map(Outage::valueOf);
+        return names.isEmpty()
+                ? Stream.of(values())
+                : Stream.of(names.split(",")).map(Outage::valueOf);
     }
 
     @Override

@@ -7,9 +7,11 @@ import java.util.List;
  *
  * @param others the network positions of the nodes that it cannot reach
  * @param includesClients whether clients are also disconnected
- * @param resets whether packets get a TCP reset, as if the process were gone, instead of being dropped silently
+ * @param resets whether packets get a TCP reset, as if the process were gone, instead of being
+ *     dropped silently
  */
-record Partition(List<Integer> others, boolean includesClients, Direction direction, boolean resets) {
+record Partition(
+        List<Integer> others, boolean includesClients, Direction direction, boolean resets) {
 
     /** Which packets are lost, from the node's point of view. */
     enum Direction {

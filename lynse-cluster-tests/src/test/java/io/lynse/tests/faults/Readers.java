@@ -6,6 +6,11 @@ import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.Ledger.PendingRead;
 import io.lynse.tests.ledger.LedgerProblem;
 import io.lynse.tests.ledger.ObservedRow;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,13 +21,14 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
- * Runs one reader per coordinator. Each reads rows until it is closed, and checks them against the ledger. About half of the reads are strong, and half of the rest may be served by any member.
+ * Runs one reader per coordinator. Each reads rows until it is closed, and checks them against the
+ * ledger. About half of the reads are strong, and half of the rest may be served by any member.
  *
- * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet learned of the new epoch (see docs/guides/reads.md). A stale result of such a read is counted but is not a violation.
+ * <p>A read that is not strong can be served or confirmed by a deposed primary that has not yet
+ * learned of the new epoch (see docs/guides/reads.md). A stale result of such a read is counted but
+ * is not a violation.
  */
 final class Readers implements AutoCloseable {
 
@@ -44,18 +50,33 @@ final class Readers implements AutoCloseable {
         this.interval = interval;
     }
 
-    static Readers start(List<Api> endpoints, Map<String, Object> collection, Ledger ledger, Duration interval, long seed) {
+    static Readers start(
+            List<Api> endpoints,
+            Map<String, Object> collection,
+            Ledger ledger,
+            Duration interval,
+            long seed) {
         var readers = new Readers(collection, ledger, interval);
         for (Api endpoint : endpoints) {
             var random = new Random(seed + readers.threads.size());
-            readers.threads.add(Thread.ofPlatform().name("reader-" + readers.threads.size()).start(() -> readers.run(endpoint, random)));
+            readers.threads.add(
+                    Thread.ofPlatform()
+                            .name("reader-" + readers.threads.size())
+                            .start(() -> readers.run(endpoint, random)));
         }
         return readers;
     }
 
     private void run(Api endpoint, Random random) {
         while (!stopped) {
-            ledger.beginRead(random).ifPresent(pendingRead -> read(endpoint, pendingRead, random.nextBoolean(), random.nextBoolean()));
+            ledger.beginRead(random)
+                    .ifPresent(
+                            pendingRead ->
+                                    read(
+                                            endpoint,
+                                            pendingRead,
+                                            random.nextBoolean(),
+                                            random.nextBoolean()));
             LockSupport.parkNanos(interval.toNanos());
         }
     }
@@ -65,30 +86,37 @@ final class Readers implements AutoCloseable {
      *
      * @param fromAnyMember whether any member may serve the read, if it is not strong
      */
-    private void read(Api endpoint, PendingRead pendingRead, boolean isStrong, boolean fromAnyMember) {
+    private void read(
+            Api endpoint, PendingRead pendingRead, boolean isStrong, boolean fromAnyMember) {
         try {
             Map<String, Object> body = new HashMap<>(collection);
             body.put("id", ObservedRow.json(pendingRead.id()));
             body.put("consistency", isStrong ? "strong" : "default");
             body.put("read_from", fromAnyMember ? "any" : "primary");
             ApiResponse response = endpoint.post("/read_by_only_id", body);
-            boolean absent = response.status() == 400 && response.error().contains("does not exist");
+            boolean absent =
+                    response.status() == 400 && response.error().contains("does not exist");
             if (response.status() != 200 && !absent) {
                 failureCount.incrementAndGet();
                 return;
             }
             successCount.incrementAndGet();
-            if (isStrong) strongCount.incrementAndGet();
-            else if (fromAnyMember) anyMemberCount.incrementAndGet();
-            ledger.endRead(pendingRead, absent ? null : row(response.params().get("item"))).ifPresent(problem -> recordProblem(problem, isStrong));
+            if (isStrong) {
+                strongCount.incrementAndGet();
+            } else if (fromAnyMember) anyMemberCount.incrementAndGet();
+            ledger.endRead(pendingRead, absent ? null : row(response.params().get("item")))
+                    .ifPresent(problem -> recordProblem(problem, isStrong));
         } catch (IOException noResponse) {
             failureCount.incrementAndGet();
         }
     }
 
     private void recordProblem(LedgerProblem problem, boolean isStrong) {
-        if (problem.kind() == LedgerProblem.Kind.STALE_READ && !isStrong) staleCount.incrementAndGet();
-        else problems.add(problem);
+        if (problem.kind() == LedgerProblem.Kind.STALE_READ && !isStrong) {
+            staleCount.incrementAndGet();
+        } else {
+            problems.add(problem);
+        }
     }
 
     private static @Nullable ObservedRow row(JsonNode triple) {

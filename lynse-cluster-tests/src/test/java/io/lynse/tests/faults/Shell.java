@@ -19,7 +19,10 @@ final class Shell {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             int code = process.waitFor();
-            if (code != 0) throw new IOException(String.join(" ", command) + " exited with " + code + ": " + output.strip());
+            if (code != 0) {
+                throw new IOException(
+                        String.join(" ", command) + " exited with " + code + ": " + output.strip());
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", interrupted);

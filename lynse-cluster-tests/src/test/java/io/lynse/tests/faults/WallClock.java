@@ -25,10 +25,13 @@ final class WallClock {
         this.offset = offset;
     }
 
-    /** Compiles the library that a process must preload to use such a clock, and returns its path. */
+    /**
+     * Compiles the library that a process must preload to use such a clock, and returns its path.
+     */
     static Path compile(Path directory) throws IOException {
         Path source = directory.resolve("wall_clock.c");
-        try (InputStream resource = Objects.requireNonNull(WallClock.class.getResourceAsStream(SOURCE))) {
+        try (InputStream resource =
+                Objects.requireNonNull(WallClock.class.getResourceAsStream(SOURCE))) {
             Files.write(source, resource.readAllBytes());
         }
         Path library = directory.resolve("wall_clock.so");
@@ -52,9 +55,13 @@ final class WallClock {
      * @param shift the offset from the host's clock; may be negative
      */
     void set(Duration shift) throws IOException {
-        ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(0, shift.toSeconds());
+        ByteBuffer seconds =
+                ByteBuffer.allocate(Long.BYTES)
+                        .order(ByteOrder.nativeOrder())
+                        .putLong(0, shift.toSeconds());
         // Write in place, because running processes have the file memory-mapped.
-        try (var file = FileChannel.open(offset, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (var file =
+                FileChannel.open(offset, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(seconds, 0);
         }
     }

@@ -35,6 +35,10 @@ import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -47,19 +51,21 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
-import org.springframework.util.FileSystemUtils;
 
 /** A shard node without the HTTP server. It keeps its port and data directory across restarts. */
 public final class RealNode implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** The interval between checksum comparisons. It is short, so that every test would detect divergence. */
+    /**
+     * The interval between checksum comparisons. It is short, so that every test would detect
+     * divergence.
+     */
     private static final Duration CHECKSUM_INTERVAL = Duration.ofSeconds(1);
 
     public final String uri;
-    public CatchUpSettings snapshotSettings = CatchUpSettings.DEFAULT; // like the keys, takes effect at the next start
+    // Like the keys, takes effect at the next start.
+    public CatchUpSettings snapshotSettings = CatchUpSettings.DEFAULT;
     public ApiKeys keys = ApiKeys.NONE;
     private final int grpcPort;
     private final Path directory;
@@ -67,9 +73,20 @@ public final class RealNode implements AutoCloseable {
     private final UnaryOperator<EngineSettings> engineSettings;
     private @Nullable Components components;
 
-    private record Components(Engine engine, MemberDriver member, InterceptingPeers peers, GrpcPeers calls, GrpcSnapshotSources files, MetadataOwner owner, GrpcServer server) {}
+    private record Components(
+            Engine engine,
+            MemberDriver member,
+            InterceptingPeers peers,
+            GrpcPeers calls,
+            GrpcSnapshotSources files,
+            MetadataOwner owner,
+            GrpcServer server) {}
 
-    public RealNode(Path directory, int port, GroupMetadata metadata, UnaryOperator<EngineSettings> engineSettings) {
+    public RealNode(
+            Path directory,
+            int port,
+            GroupMetadata metadata,
+            UnaryOperator<EngineSettings> engineSettings) {
         this.uri = "http://127.0.0.1:" + port;
         this.grpcPort = GrpcPort.of(port);
         this.directory = directory;
@@ -79,18 +96,50 @@ public final class RealNode implements AutoCloseable {
 
     public void start() {
         try {
-            Engine engine = Engine.open(engineSettings.apply(EngineSettings.of(directory).withWarmUp(false)));
-            var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
+            Engine engine =
+                    Engine.open(
+                            engineSettings.apply(EngineSettings.of(directory).withWarmUp(false)));
+            var membership =
+                    NodeMembership.open(
+                            engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
             Function<String, ManagedChannel> channels = NodeChannels.factory(keys.own(), Tls.NONE);
             var calls = new GrpcPeers(channels);
             var peers = new InterceptingPeers(calls);
             var files = new GrpcSnapshotSources(engine.nodeId(), channels);
-            var rebuild = new ReplicaRebuild(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), files, new HybridClock(System::currentTimeMillis));
-            MemberDriver member = MemberDriver.start(engine.storage(), membership, rebuild, peers, metadata, MemberDriver.settings(MemberDriver.SETTINGS.replicationTimeout(), CHECKSUM_INTERVAL), System::nanoTime);
-            MetadataOwner owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, channels);
-            GrpcServer server = GrpcServer.start(
-                    engine, membership, member, owner, RequestMemory::unbounded, new GrpcSettings(true, grpcPort, null), snapshotSettings, new Credentials(keys, Tls.NONE), "test",
-                    new InetSocketAddress("127.0.0.1", grpcPort));
+            var rebuild =
+                    new ReplicaRebuild(
+                            engine.storage(),
+                            new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
+                            files,
+                            new HybridClock(System::currentTimeMillis));
+            MemberDriver member =
+                    MemberDriver.start(
+                            engine.storage(),
+                            membership,
+                            rebuild,
+                            peers,
+                            metadata,
+                            MemberDriver.settings(
+                                    MemberDriver.SETTINGS.replicationTimeout(), CHECKSUM_INTERVAL),
+                            System::nanoTime);
+            MetadataOwner owner =
+                    MetadataOwner.start(
+                            directory.resolve("metadata"),
+                            engine.nodeId(),
+                            OwnerSettings.DEFAULT,
+                            channels);
+            GrpcServer server =
+                    GrpcServer.start(
+                            engine,
+                            membership,
+                            member,
+                            owner,
+                            RequestMemory::unbounded,
+                            new GrpcSettings(true, grpcPort, null),
+                            snapshotSettings,
+                            new Credentials(keys, Tls.NONE),
+                            "test",
+                            new InetSocketAddress("127.0.0.1", grpcPort));
             components = new Components(engine, member, peers, calls, files, owner, server);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -109,14 +158,20 @@ public final class RealNode implements AutoCloseable {
         running.engine.close();
     }
 
-    /** Shuts down like a complete node without replicas: transfers the Raft leadership, then drains the calls in progress. */
+    /**
+     * Shuts down like a complete node without replicas: transfers the Raft leadership, then drains
+     * the calls in progress.
+     */
     public void stopGracefully() {
         running().owner.transferLeadership(Duration.ofSeconds(2));
         stopServing(Duration.ofSeconds(5));
         stop();
     }
 
-    /** Closes the port, as in a graceful shutdown, and waits for the calls in progress. An interrupt cancels them. */
+    /**
+     * Closes the port, as in a graceful shutdown, and waits for the calls in progress. An interrupt
+     * cancels them.
+     */
     public void stopServing(Duration gracePeriod) {
         running().server.stop(gracePeriod);
     }
@@ -201,7 +256,9 @@ public final class RealNode implements AutoCloseable {
     }
 
     public CompletableFuture<ApplyResult> write(Fence fence, ParsedEntry entry) {
-        return running().member.write(fence, entry, RequestMemory.unbounded(), Deadline.after(TIMEOUT));
+        return running()
+                .member
+                .write(fence, entry, RequestMemory.unbounded(), Deadline.after(TIMEOUT));
     }
 
     /** Waits until the node may serve a read with this consistency. */
@@ -210,7 +267,13 @@ public final class RealNode implements AutoCloseable {
     }
 
     public List<String> ids(CollectionId collection) {
-        return engine().read(collection, new RowSelection.Head(100_000), false, false).ids().toList().stream().map(Object::toString).toList();
+        return engine()
+                .read(collection, new RowSelection.Head(100_000), false, false)
+                .ids()
+                .toList()
+                .stream()
+                .map(Object::toString)
+                .toList();
     }
 
     @Override

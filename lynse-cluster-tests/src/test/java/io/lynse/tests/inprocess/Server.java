@@ -10,14 +10,16 @@ import io.lynse.http.auth.ApiKeys;
 import io.lynse.shard.app.ShardNode;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
+
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.ConfigurableApplicationContext;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.context.ConfigurableApplicationContext;
 
 /** A shard node or coordinator of the current build, running in this JVM. */
 public record Server(ConfigurableApplicationContext context, Api api) implements AutoCloseable {
@@ -37,34 +39,63 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
     /** Starts a shard node with additional Spring properties. */
     public static Server node(Path directory, String host, int port, Map<String, ?> properties) {
         var settings = new HashMap<String, Object>(properties);
-        settings.putAll(Map.of("lynse.data-dir", directory.toString(),
-                "server.address", host, "server.port", port, "lynse.warm-up", false));
-        return new Server(new ServeOptions().application(ShardNode.class, settings).run(), api(host, port));
+        settings.putAll(
+                Map.of(
+                        "lynse.data-dir",
+                        directory.toString(),
+                        "server.address",
+                        host,
+                        "server.port",
+                        port,
+                        "lynse.warm-up",
+                        false));
+        return new Server(
+                new ServeOptions().application(ShardNode.class, settings).run(), api(host, port));
     }
 
     public static Server coordinator(Path clusterJson, Path cache) {
         int port = FreePorts.find(1).getFirst();
         Api api = api(LOOPBACK, port);
         ClusterConfig config = ClusterConfigFile.read(clusterJson);
-        var settings = new CoordinatorSettings(
-                config, cache, ApiKeys.NONE, api.base(), api.base(), Duration.ofSeconds(5), config.owners(), TIMEOUT);
-        var application = new ServeOptions().application(CoordinatorNode.class, Map.of("server.port", port));
+        var settings =
+                new CoordinatorSettings(
+                        config,
+                        cache,
+                        ApiKeys.NONE,
+                        api.base(),
+                        api.base(),
+                        Duration.ofSeconds(5),
+                        config.owners(),
+                        TIMEOUT);
+        var application =
+                new ServeOptions().application(CoordinatorNode.class, Map.of("server.port", port));
         return new Server(CoordinatorNode.start(application, settings), api);
     }
 
-    /** Starts a coordinator with these Spring properties. It listens on a free port unless they set {@code server.port}. */
+    /**
+     * Starts a coordinator with these Spring properties. It listens on a free port unless they set
+     * {@code server.port}.
+     */
     public static Server coordinator(CoordinatorSettings settings, Map<String, ?> properties) {
         return coordinator(settings, properties, new BeanPostProcessor() {});
     }
 
     /** Starts a coordinator whose beans the post-processor can replace. */
-    public static Server coordinator(CoordinatorSettings settings, Map<String, ?> properties, BeanPostProcessor postProcessor) {
+    public static Server coordinator(
+            CoordinatorSettings settings,
+            Map<String, ?> properties,
+            BeanPostProcessor postProcessor) {
         var all = new HashMap<String, Object>(properties);
         all.putIfAbsent("server.port", 0);
         var application = HttpApi.application(CoordinatorNode.class, all);
-        application.addInitializers(starting -> starting.getBeanFactory().addBeanPostProcessor(postProcessor));
+        application.addInitializers(
+                starting -> starting.getBeanFactory().addBeanPostProcessor(postProcessor));
         ConfigurableApplicationContext context = CoordinatorNode.start(application, settings);
-        return new Server(context, Api.at(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class)));
+        return new Server(
+                context,
+                Api.at(
+                        context.getEnvironment()
+                                .getRequiredProperty("local.server.port", Integer.class)));
     }
 
     private static Api api(String host, int port) {
@@ -75,12 +106,20 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
     public long metric(String name) throws IOException {
         List<String> series = series().stream().filter(line -> nameOf(line).equals(name)).toList();
         if (series.isEmpty()) throw new AssertionError("/metrics has no " + name);
-        return (long) series.stream().mapToDouble(line -> Double.parseDouble(line.replaceAll(".* ", ""))).sum();
+        return (long)
+                series.stream()
+                        .mapToDouble(line -> Double.parseDouble(line.replaceAll(".* ", "")))
+                        .sum();
     }
 
     /** Returns the lines of {@code /metrics} that belong to the product's own metrics. */
     public List<String> series() throws IOException {
-        return api.get("/metrics").orFail("/metrics").text().lines().filter(line -> line.startsWith("lynse")).toList();
+        return api.get("/metrics")
+                .orFail("/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("lynse"))
+                .toList();
     }
 
     /** Returns the metric name of one line of {@link #series}. */

@@ -6,6 +6,9 @@ import io.lynse.model.cluster.GrpcPort;
 import io.lynse.shard.grpc.GrpcGroupMetadata;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.testkit.process.FreePorts;
+
+import org.springframework.util.FileSystemUtils;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,15 +19,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.springframework.util.FileSystemUtils;
 
-/** Shard nodes that run in this JVM and can be stopped and restarted. Each has its own port and data directory. */
+/**
+ * Shard nodes that run in this JVM and can be stopped and restarted. Each has its own port and data
+ * directory.
+ */
 public final class ShardNodes implements AutoCloseable {
 
     private final Path directory;
     private final boolean http;
     private final List<NodeAddress> addresses = new ArrayList<>();
-    private final Map<Integer, Runnable> running = new TreeMap<>(); // the action that stops each running node
+    // The action that stops each running node.
+    private final Map<Integer, Runnable> running = new TreeMap<>();
     private volatile boolean closing;
 
     /** Starts complete nodes, including HTTP. */
@@ -39,7 +45,10 @@ public final class ShardNodes implements AutoCloseable {
         for (int i = 0; i < count; i++) start(i);
     }
 
-    /** Starts nodes without HTTP and Spring, which account for most of the startup time. They suit groups without replicas and tests that use only gRPC. */
+    /**
+     * Starts nodes without HTTP and Spring, which account for most of the startup time. They suit
+     * groups without replicas and tests that use only gRPC.
+     */
     public static ShardNodes withoutHttp(Path directory, int count) {
         return new ShardNodes(directory, count, false);
     }
@@ -64,14 +73,25 @@ public final class ShardNodes implements AutoCloseable {
         return Server.node(directory(node), "127.0.0.1", port, all)::close;
     }
 
-    /** Starts a node and returns the action that stops it. If other nodes keep running, the action first transfers the Raft leadership. */
+    /**
+     * Starts a node and returns the action that stops it. If other nodes keep running, the action
+     * first transfers the Raft leadership.
+     */
     private Runnable startWithoutHttp(int node) {
         var groupMetadata = new GrpcGroupMetadata(NodeChannels.factory(null, Tls.NONE));
-        var started = new RealNode(directory(node), addresses.get(node).httpPort(), groupMetadata, UnaryOperator.identity());
+        var started =
+                new RealNode(
+                        directory(node),
+                        addresses.get(node).httpPort(),
+                        groupMetadata,
+                        UnaryOperator.identity());
         started.start();
         return () -> {
-            if (closing) started.close();
-            else started.stopGracefully();
+            if (closing) {
+                started.close();
+            } else {
+                started.stopGracefully();
+            }
             groupMetadata.close();
         };
     }
@@ -104,6 +124,13 @@ public final class ShardNodes implements AutoCloseable {
 
     /** Stops the nodes in parallel, because each Raft server takes up to a second to close. */
     private static void inParallel(Collection<Runnable> stops) {
-        CompletableFuture.allOf(stops.stream().map(stop -> CompletableFuture.runAsync(stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
+        CompletableFuture.allOf(
+                        stops.stream()
+                                .map(
+                                        stop ->
+                                                CompletableFuture.runAsync(
+                                                        stop, Thread::startVirtualThread))
+                                .toArray(CompletableFuture[]::new))
+                .join();
     }
 }

@@ -1,4 +1,7 @@
-/** Starts shard nodes and coordinators inside the test JVM. These fixtures need product classes, so they cannot be in lynse-testkit. */
+/**
+ * Starts shard nodes and coordinators inside the test JVM. These fixtures need product classes, so
+ * they cannot be in lynse-testkit.
+ */
 @NullMarked
 package io.lynse.tests.inprocess;
 

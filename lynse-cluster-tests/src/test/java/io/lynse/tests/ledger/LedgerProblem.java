@@ -6,7 +6,10 @@ import io.lynse.model.RowId;
 public record LedgerProblem(Kind kind, RowId id, String description) {
 
     public enum Kind {
-        /** A version that was acknowledged or returned by a read is missing, or an older version is stored. */
+        /**
+         * A version that was acknowledged or returned by a read is missing, or an older version is
+         * stored.
+         */
         LOST,
         /** A version is stored although it was rejected or never sent. */
         PHANTOM,

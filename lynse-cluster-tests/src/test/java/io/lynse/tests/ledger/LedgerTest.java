@@ -6,10 +6,13 @@ import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.ledger.Ledger.PendingRead;
 import io.lynse.tests.ledger.LedgerProblem.Kind;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.node.ObjectNode;
+
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the checker itself by violating each guarantee on purpose. */
 class LedgerTest {
@@ -32,7 +35,10 @@ class LedgerTest {
         ledger.acknowledged(ONE);
         ledger.acknowledged(TEXT);
 
-        assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("doc is lost");
+        assertThat(ledger.problems(List.of(stored(ONE))))
+                .singleElement()
+                .asString()
+                .contains("doc is lost");
     }
 
     @Test
@@ -40,14 +46,20 @@ class LedgerTest {
         ledger.acknowledged(ONE);
         ledger.acknowledged(ONE.next());
 
-        assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("1 is stored as");
+        assertThat(ledger.problems(List.of(stored(ONE))))
+                .singleElement()
+                .asString()
+                .contains("1 is stored as");
     }
 
     @Test
     void findsARejectedRow() {
         ledger.rejected(ONE);
 
-        assertThat(ledger.problems(List.of(stored(ONE)))).singleElement().asString().contains("rejected or never sent");
+        assertThat(ledger.problems(List.of(stored(ONE))))
+                .singleElement()
+                .asString()
+                .contains("rejected or never sent");
         assertThat(ledger.problems(List.of())).isEmpty();
     }
 
@@ -69,7 +81,10 @@ class LedgerTest {
     void findsADuplicateRow() {
         ledger.acknowledged(ONE);
 
-        assertThat(ledger.problems(List.of(stored(ONE), stored(ONE)))).singleElement().asString().contains("twice");
+        assertThat(ledger.problems(List.of(stored(ONE), stored(ONE))))
+                .singleElement()
+                .asString()
+                .contains("twice");
     }
 
     @Test
@@ -89,7 +104,9 @@ class LedgerTest {
 
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
         assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT)))).isEmpty();
-        assertThat(ledger.problems(List.of(stored(TEXT)))).as("the acknowledged version may not vanish").isNotEmpty();
+        assertThat(ledger.problems(List.of(stored(TEXT))))
+                .as("the acknowledged version may not vanish")
+                .isNotEmpty();
     }
 
     @Test
@@ -110,8 +127,18 @@ class LedgerTest {
         ObjectNode otherFields = ((ObjectNode) intact.fields()).deepCopy().put("name", "other");
         var otherVector = Api.JSON.createArrayNode().add(1.0);
 
-        assertThat(ledger.problems(List.of(new ObservedRow(intact.id(), intact.vector(), otherFields, false)))).isNotEmpty();
-        assertThat(ledger.problems(List.of(new ObservedRow(intact.id(), otherVector, intact.fields(), false)))).isNotEmpty();
+        assertThat(
+                        ledger.problems(
+                                List.of(
+                                        new ObservedRow(
+                                                intact.id(), intact.vector(), otherFields, false))))
+                .isNotEmpty();
+        assertThat(
+                        ledger.problems(
+                                List.of(
+                                        new ObservedRow(
+                                                intact.id(), otherVector, intact.fields(), false))))
+                .isNotEmpty();
     }
 
     @Test
@@ -120,11 +147,26 @@ class LedgerTest {
         ledger.acknowledged(TEXT);
         ledger.acknowledged(TEXT.tombstone());
 
-        assertThat(ledger.problems(List.of(stored(ONE), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
-        assertThat(ledger.problems(List.of(stored(ONE.next().next()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
-        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT)))).extracting(LedgerProblem::kind).containsExactly(Kind.RESURRECTED);
-        assertThat(ledger.problems(List.of(stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
-        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT.tombstone()), stored(TEXT.tombstone())))).extracting(LedgerProblem::kind).containsExactly(Kind.DUPLICATE);
+        assertThat(ledger.problems(List.of(stored(ONE), stored(TEXT.tombstone()))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.LOST);
+        assertThat(ledger.problems(List.of(stored(ONE.next().next()), stored(TEXT.tombstone()))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.PHANTOM);
+        assertThat(ledger.problems(List.of(stored(ONE.next()), stored(TEXT))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.RESURRECTED);
+        assertThat(ledger.problems(List.of(stored(TEXT.tombstone()))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.LOST);
+        assertThat(
+                        ledger.problems(
+                                List.of(
+                                        stored(ONE.next()),
+                                        stored(TEXT.tombstone()),
+                                        stored(TEXT.tombstone()))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.DUPLICATE);
     }
 
     @Test
@@ -134,7 +176,9 @@ class LedgerTest {
         ledger.rejected(ONE.next());
 
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
-        assertThat(ledger.problems(List.of(stored(ONE.next())))).extracting(LedgerProblem::kind).containsExactly(Kind.PHANTOM);
+        assertThat(ledger.problems(List.of(stored(ONE.next()))))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.PHANTOM);
     }
 
     @Test
@@ -144,9 +188,13 @@ class LedgerTest {
         PendingRead read = ledger.beginRead(new Random(1)).orElseThrow();
 
         assertThat(ledger.endRead(read, stored(ONE.next()))).isEmpty();
-        assertThat(ledger.endRead(read, stored(ONE))).map(LedgerProblem::kind).contains(Kind.STALE_READ);
+        assertThat(ledger.endRead(read, stored(ONE)))
+                .map(LedgerProblem::kind)
+                .contains(Kind.STALE_READ);
         assertThat(ledger.endRead(read, null)).map(LedgerProblem::kind).contains(Kind.STALE_READ);
-        assertThat(ledger.endRead(read, stored(ONE.next().next()))).map(LedgerProblem::kind).contains(Kind.PHANTOM);
+        assertThat(ledger.endRead(read, stored(ONE.next().next())))
+                .map(LedgerProblem::kind)
+                .contains(Kind.PHANTOM);
     }
 
     @Test
@@ -163,9 +211,12 @@ class LedgerTest {
     void versionSeenByAReadMustSurvive() {
         ledger.inDoubt(ONE);
         assertThat(ledger.problems(List.of())).isEmpty();
-        assertThat(ledger.endRead(ledger.beginRead(new Random(1)).orElseThrow(), stored(ONE))).isEmpty();
+        assertThat(ledger.endRead(ledger.beginRead(new Random(1)).orElseThrow(), stored(ONE)))
+                .isEmpty();
 
-        assertThat(ledger.problems(List.of())).extracting(LedgerProblem::kind).containsExactly(Kind.LOST);
+        assertThat(ledger.problems(List.of()))
+                .extracting(LedgerProblem::kind)
+                .containsExactly(Kind.LOST);
         assertThat(ledger.problems(List.of(stored(ONE)))).isEmpty();
     }
 
@@ -174,8 +225,16 @@ class LedgerTest {
         ledger.acknowledged(ONE);
         PendingRead read = ledger.beginRead(new Random(1)).orElseThrow();
 
-        assertThat(ledger.endRead(read, new ObservedRow(ONE.id(), Api.JSON.createArrayNode().add(1.0), stored(ONE).fields(), false)))
-                .map(LedgerProblem::kind).contains(Kind.CORRUPT);
+        assertThat(
+                        ledger.endRead(
+                                read,
+                                new ObservedRow(
+                                        ONE.id(),
+                                        Api.JSON.createArrayNode().add(1.0),
+                                        stored(ONE).fields(),
+                                        false)))
+                .map(LedgerProblem::kind)
+                .contains(Kind.CORRUPT);
     }
 
     private static ObservedRow stored(Version version) {

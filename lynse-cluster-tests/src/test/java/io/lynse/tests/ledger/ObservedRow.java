@@ -2,12 +2,14 @@ package io.lynse.tests.ledger;
 
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
+
+import tools.jackson.databind.JsonNode;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 
 /** A row as a read returned it. */
 public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean deleted) {
@@ -24,7 +26,12 @@ public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean de
         var rows = new ArrayList<ObservedRow>();
         for (int i = 0; i < triple.get(1).size(); i++) {
             RowId id = id(triple.get(1).get(i));
-            rows.add(new ObservedRow(id, triple.get(0).get(i), triple.get(2).get(i), tombstones.contains(id)));
+            rows.add(
+                    new ObservedRow(
+                            id,
+                            triple.get(0).get(i),
+                            triple.get(2).get(i),
+                            tombstones.contains(id)));
         }
         return rows;
     }
@@ -49,11 +56,21 @@ public record ObservedRow(RowId id, JsonNode vector, JsonNode fields, boolean de
     /** Describes how the row differs from the content of its version, if it does. */
     Optional<String> corruption() {
         JsonNode expected = Api.JSON.valueToTree(version().fields());
-        if (!fields.equals(Api.JSON.readTree(Api.JSON.writeValueAsString(expected)))) return Optional.of("fields " + fields + ", expected " + expected);
+        if (!fields.equals(Api.JSON.readTree(Api.JSON.writeValueAsString(expected)))) {
+            return Optional.of("fields " + fields + ", expected " + expected);
+        }
         float[] vector = version().vector();
         for (int i = 0; i < vector.length; i++) {
-            if (this.vector.size() != vector.length || (float) this.vector.get(i).doubleValue() != vector[i])
-                return Optional.of("vector " + this.vector + ", expected component " + i + " to be " + vector[i]);
+            if (this.vector.size() != vector.length
+                    || (float) this.vector.get(i).doubleValue() != vector[i]) {
+                return Optional.of(
+                        "vector "
+                                + this.vector
+                                + ", expected component "
+                                + i
+                                + " to be "
+                                + vector[i]);
+            }
         }
         return Optional.empty();
     }

@@ -1,13 +1,16 @@
 package io.lynse.tests.ledger;
 
 import io.lynse.model.RowId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One version of one row. Its vector and fields are derived from the id and the version number, so a stored row can be verified exactly without keeping what was sent.
+ * One version of one row. Its vector and fields are derived from the id and the version number, so
+ * a stored row can be verified exactly without keeping what was sent.
  *
  * @param number starts at 1 and increases with each write of the row
  */

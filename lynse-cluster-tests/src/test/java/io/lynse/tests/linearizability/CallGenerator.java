@@ -8,13 +8,20 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.tests.linearizability.CallResult.Changed;
 import io.lynse.tests.linearizability.CallResult.Observed;
+
 import java.util.List;
 import java.util.Random;
 
-/** Generates one client's calls from a seed and from the results so far. The client's knowledge is often stale when it acts, like that of a paused coordinator, and such calls must be rejected. */
+/**
+ * Generates one client's calls from a seed and from the results so far. The client's knowledge is
+ * often stale when it acts, like that of a paused coordinator, and such calls must be rejected.
+ */
 final class CallGenerator {
 
-    /** Large enough that sums of block sizes are practically unique, so an id reveals which allocations preceded it. */
+    /**
+     * Large enough that sums of block sizes are practically unique, so an id reveals which
+     * allocations preceded it.
+     */
     private static final int BLOCK_MAX = 1 << 20;
 
     private static final int NAMES = 2;
@@ -34,9 +41,13 @@ final class CallGenerator {
         int percent = random.nextInt(100);
         if (percent < 30) return new Call.Read();
         if (percent < 55) return Call.propose(allocationCommand());
-        if (percent < 60) return Call.propose(new Command.FixDimension(randomCollection(), 1 + random.nextInt(DIMENSIONS)));
+        if (percent < 60) {
+            return Call.propose(
+                    new Command.FixDimension(randomCollection(), 1 + random.nextInt(DIMENSIONS)));
+        }
         if (percent < 72) return Call.propose(leaseCommand());
-        return Call.propose(new Command.UnderLease(known.control().lease().epoch(), schemaCommand()));
+        return Call.propose(
+                new Command.UnderLease(known.control().lease().epoch(), schemaCommand()));
     }
 
     void observe(CallResult result) {
@@ -54,14 +65,21 @@ final class CallGenerator {
 
     private Command allocationCommand() {
         CollectionId id = randomCollection();
-        long atLeast = random.nextInt(4) == 0 ? known.counter(id.value()).nextId() + random.nextInt(BLOCK_MAX) : 0;
+        long atLeast =
+                random.nextInt(4) == 0
+                        ? known.counter(id.value()).nextId() + random.nextInt(BLOCK_MAX)
+                        : 0;
         return new Command.AllocateIds(id, 1 + random.nextInt(BLOCK_MAX), atLeast);
     }
 
     private Command leaseCommand() {
         LeaseImage seen = known.control().lease();
-        if (!self.equals(seen.holder()) || random.nextInt(4) == 0) return new Command.AcquireLease(self, seen.epoch(), seen.renewals());
-        return random.nextInt(4) == 0 ? new Command.ReleaseLease(self, seen.epoch()) : new Command.RenewLease(self, seen.epoch());
+        if (!self.equals(seen.holder()) || random.nextInt(4) == 0) {
+            return new Command.AcquireLease(self, seen.epoch(), seen.renewals());
+        }
+        return random.nextInt(4) == 0
+                ? new Command.ReleaseLease(self, seen.epoch())
+                : new Command.RenewLease(self, seen.epoch());
     }
 
     private Command schemaCommand() {
@@ -70,7 +88,9 @@ final class CallGenerator {
         return switch (random.nextInt(6)) {
             case 0, 1 -> new Command.CreateDatabase(database);
             case 2 -> new Command.DropDatabase(database);
-            case 3, 4 -> new Command.DeclareCollection(collection, new CollectionSpec(4, ElementType.FLOAT32, null), null);
+            case 3, 4 ->
+                    new Command.DeclareCollection(
+                            collection, new CollectionSpec(4, ElementType.FLOAT32, null), null);
             default -> new Command.DropCollection(collection);
         };
     }

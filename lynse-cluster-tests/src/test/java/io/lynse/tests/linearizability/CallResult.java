@@ -9,7 +9,8 @@ sealed interface CallResult {
     /**
      * A command changed the state.
      *
-     * @param value the new lease, collection id, first allocated id, dimension or database name, depending on the command
+     * @param value the new lease, collection id, first allocated id, dimension or database name,
+     *     depending on the command
      */
     record Changed(Object value) implements CallResult {}
 

@@ -1,6 +1,7 @@
 package io.lynse.tests.linearizability;
 
 import io.lynse.metadata.LeaseImage;
+
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -8,12 +9,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The lease and the database and collection names. They form one object, because the lease fences changes to the names.
+ * The lease and the database and collection names. They form one object, because the lease fences
+ * changes to the names.
  *
  * @param collections collection ids by name
  * @param nextCollection the id of the next collection
  */
-record ControlState(LeaseImage lease, SortedSet<String> databases, SortedMap<String, Long> collections, long nextCollection) {
+record ControlState(
+        LeaseImage lease,
+        SortedSet<String> databases,
+        SortedMap<String, Long> collections,
+        long nextCollection) {
 
     ControlState {
         databases = Collections.unmodifiableSortedSet(new TreeSet<>(databases));

@@ -12,13 +12,20 @@ record CounterModel(Counter initial) implements Model<Counter, Call, CallResult>
             case Call.Read _ -> new Step<>(state, new CallResult.Observed(state));
             case Call.Propose(Command.AllocateIds(CollectionId _, long count, long atLeast)) -> {
                 long first = Math.max(state.nextId(), atLeast);
-                yield new Step<>(new Counter(first + count, state.dimension()), new CallResult.Changed(first));
+                yield new Step<>(
+                        new Counter(first + count, state.dimension()),
+                        new CallResult.Changed(first));
             }
             case Call.Propose(Command.FixDimension(CollectionId _, int dimension)) -> {
                 if (state.dimension() == dimension) yield new Step<>(state, CallResult.UNCHANGED);
-                yield state.dimension() == 0 ? new Step<>(new Counter(state.nextId(), dimension), new CallResult.Changed(dimension)) : new Step<>(state, CallResult.REJECTED);
+                yield state.dimension() == 0
+                        ? new Step<>(
+                                new Counter(state.nextId(), dimension),
+                                new CallResult.Changed(dimension))
+                        : new Step<>(state, CallResult.REJECTED);
             }
-            case Call.Propose(Command other) -> throw new IllegalArgumentException("unexpected command: " + other);
+            case Call.Propose(Command other) ->
+                    throw new IllegalArgumentException("unexpected command: " + other);
         };
     }
 }

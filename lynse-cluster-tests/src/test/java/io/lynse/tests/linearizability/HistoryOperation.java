@@ -15,9 +15,13 @@ record HistoryOperation<C, A>(int client, C call, long invoked, Outcome<A> outco
         record Unknown<A>() implements Outcome<A> {}
     }
 
-    static <C, A> HistoryOperation<C, A> completed(int client, C call, long invoked, A result, long returned) {
-        if (returned < invoked) throw new IllegalArgumentException("call returned before it was invoked: " + call);
-        return new HistoryOperation<>(client, call, invoked, new Outcome.Completed<>(result, returned));
+    static <C, A> HistoryOperation<C, A> completed(
+            int client, C call, long invoked, A result, long returned) {
+        if (returned < invoked) {
+            throw new IllegalArgumentException("call returned before it was invoked: " + call);
+        }
+        return new HistoryOperation<>(
+                client, call, invoked, new Outcome.Completed<>(result, returned));
     }
 
     static <C, A> HistoryOperation<C, A> unknown(int client, C call, long invoked) {
@@ -26,13 +30,16 @@ record HistoryOperation<C, A>(int client, C call, long invoked, Outcome<A> outco
 
     /** Returns whether this operation returned before the other was invoked. */
     boolean precedes(HistoryOperation<?, ?> other) {
-        return outcome instanceof Outcome.Completed<A>(_, long returned) && returned < other.invoked;
+        return outcome instanceof Outcome.Completed<A>(_, long returned)
+                && returned < other.invoked;
     }
 
     HistoryOperation<C, A> withResult(A other) {
         return switch (outcome) {
-            case Outcome.Completed<A>(_, long returned) -> completed(client, call, invoked, other, returned);
-            case Outcome.Unknown<A> _ -> throw new IllegalArgumentException("operation did not complete: " + call);
+            case Outcome.Completed<A>(_, long returned) ->
+                    completed(client, call, invoked, other, returned);
+            case Outcome.Unknown<A> _ ->
+                    throw new IllegalArgumentException("operation did not complete: " + call);
         };
     }
 }

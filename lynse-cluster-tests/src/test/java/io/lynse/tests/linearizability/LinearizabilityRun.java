@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.linearizability.Checker.Verdict;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the metadata of three owners stays linearizable while owners are killed, paused and partitioned. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}.
+ * Checks that the metadata of three owners stays linearizable while owners are killed, paused and
+ * partitioned. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}.
  *
- * <p>A seed determines the calls and the faults but not the timing, so a failing seed may pass the next time. The history is therefore kept in {@code target/processes/linearizability-SEED}.
+ * <p>A seed determines the calls and the faults but not the timing, so a failing seed may pass the
+ * next time. The history is therefore kept in {@code target/processes/linearizability-SEED}.
  */
 class LinearizabilityRun {
 
@@ -28,8 +32,11 @@ class LinearizabilityRun {
         int passed = 0;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             String failure = runSeed(seed);
-            if (failure == null) passed++;
-            else System.out.println("seed " + seed + ": " + failure);
+            if (failure == null) {
+                passed++;
+            } else {
+                System.out.println("seed " + seed + ": " + failure);
+            }
         }
         System.out.println(passed + " passed, " + (SEEDS - passed) + " failed");
         assertThat(passed).isEqualTo(SEEDS);
@@ -49,27 +56,43 @@ class LinearizabilityRun {
         long runEnd = System.nanoTime();
         Files.write(directory.resolve("history.txt"), record.lines());
         String failure = checkHistory(record.history(), directory);
-        System.out.printf("seed %d: %s; run %.1f s, checked %.1f s%n", seed, record.summary(), (runEnd - start) / 1e9, (System.nanoTime() - runEnd) / 1e9);
+        System.out.printf(
+                "seed %d: %s; run %.1f s, checked %.1f s%n",
+                seed, record.summary(), (runEnd - start) / 1e9, (System.nanoTime() - runEnd) / 1e9);
         return failure != null ? failure : findUndetectedMutation(record.history(), seed);
     }
 
-    private static @Nullable String checkHistory(CallHistory history, Path directory) throws IOException {
+    private static @Nullable String checkHistory(CallHistory history, Path directory)
+            throws IOException {
         return switch (history.check()) {
-            case Verdict.Linearizable _ -> history.tornReads().map(reads -> "torn reads: " + reads).orElse(null);
-            case Verdict.Undecided(int configurations) -> "undecided after " + configurations + " configurations";
+            case Verdict.Linearizable _ ->
+                    history.tornReads().map(reads -> "torn reads: " + reads).orElse(null);
+            case Verdict.Undecided(int configurations) ->
+                    "undecided after " + configurations + " configurations";
             case Verdict.Violation<Call, CallResult>(var longest, var stuck) -> {
                 Path file = directory.resolve("violation.txt");
-                Files.write(file, Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck)).map(Object::toString).toList());
+                Files.write(
+                        file,
+                        Stream.concat(longest.stream(), Stream.of("cannot follow:", stuck))
+                                .map(Object::toString)
+                                .toList());
                 yield "the history is not linearizable; see " + file;
             }
         };
     }
 
-    /** Checks that the checker rejects mutations of this history. Otherwise, passing would prove nothing. */
+    /**
+     * Checks that the checker rejects mutations of this history. Otherwise, passing would prove
+     * nothing.
+     */
     private static @Nullable String findUndetectedMutation(CallHistory history, long seed) {
         for (Mutation mutation : Mutation.values()) {
-            Optional<CallHistory> mutated = mutation.apply(history, new Random(seed)).map(operations -> new CallHistory(history.initial(), operations));
-            if (mutated.isPresent() && mutated.get().check() instanceof Verdict.Linearizable) return "the checker accepted a mutated history: " + mutation;
+            Optional<CallHistory> mutated =
+                    mutation.apply(history, new Random(seed))
+                            .map(operations -> new CallHistory(history.initial(), operations));
+            if (mutated.isPresent() && mutated.get().check() instanceof Verdict.Linearizable) {
+                return "the checker accepted a mutated history: " + mutation;
+            }
         }
         return null;
     }

@@ -18,6 +18,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.tests.linearizability.HistoryOperation.Outcome;
 import io.lynse.wire.v1.ReadImageReply;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,10 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The run of one seed: three owners, a schedule of faults, and clients that go through two coordinators or directly to any owner. */
+/**
+ * The run of one seed: three owners, a schedule of faults, and clients that go through two
+ * coordinators or directly to any owner.
+ */
 final class LinearizabilityTrial implements AutoCloseable {
 
     /**
@@ -44,18 +48,43 @@ final class LinearizabilityTrial implements AutoCloseable {
 
         List<String> lines() {
             return Stream.of(
-                    faults.stream(),
-                    history.operations().stream().sorted(Comparator.comparingLong(HistoryOperation::invoked)).map(HistoryOperation::toString),
-                    notExecuted.stream().map(each -> "not executed: " + each)).flatMap(lines -> lines).toList();
+                            faults.stream(),
+                            history.operations().stream()
+                                    .sorted(Comparator.comparingLong(HistoryOperation::invoked))
+                                    .map(HistoryOperation::toString),
+                            notExecuted.stream().map(each -> "not executed: " + each))
+                    .flatMap(lines -> lines)
+                    .toList();
         }
 
         String summary() {
             var operations = history.operations();
-            long reads = operations.stream().filter(operation -> operation.call() instanceof Call.Read).count();
-            long unknown = operations.stream().filter(operation -> operation.outcome() instanceof Outcome.Unknown).count();
-            long rejected = operations.stream().filter(operation -> operation.outcome() instanceof Outcome.Completed<CallResult>(CallResult.Rejected _, _)).count();
+            long reads =
+                    operations.stream()
+                            .filter(operation -> operation.call() instanceof Call.Read)
+                            .count();
+            long unknown =
+                    operations.stream()
+                            .filter(operation -> operation.outcome() instanceof Outcome.Unknown)
+                            .count();
+            long rejected =
+                    operations.stream()
+                            .filter(
+                                    operation ->
+                                            operation.outcome()
+                                                    instanceof
+                                                    Outcome.Completed<CallResult>(
+                                                            CallResult.Rejected _,
+                                                            _))
+                            .count();
             return "%d calls (%d reads, %d rejected, %d unknown); %d more not executed; %d faults"
-                    .formatted(operations.size(), reads, rejected, unknown, notExecuted.size(), FAULTS_OF_EACH_KIND * OwnerFault.Kind.values().length);
+                    .formatted(
+                            operations.size(),
+                            reads,
+                            rejected,
+                            unknown,
+                            notExecuted.size(),
+                            FAULTS_OF_EACH_KIND * OwnerFault.Kind.values().length);
         }
     }
 
@@ -63,7 +92,8 @@ final class LinearizabilityTrial implements AutoCloseable {
     private static final int COORDINATORS = 2;
     private static final int CLIENTS_EACH = 2;
     private static final int COUNTERS = 3;
-    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3); // kills, pauses and partitions
+    // Kills, pauses and partitions.
+    private static final int FAULTS_OF_EACH_KIND = Integer.getInteger("lynse.faults", 3);
     private static final int COMPLETED_CALLS_MIN = 200;
 
     private final Random random;
@@ -79,7 +109,13 @@ final class LinearizabilityTrial implements AutoCloseable {
         this.directory = directory;
         this.network = new ProxyNetwork(OwnerProcesses.COUNT, COORDINATORS + 1);
         this.owners = new OwnerProcesses(directory, network);
-        this.addresses = IntStream.range(0, OwnerProcesses.COUNT).mapToObj(owner -> new NodeAddress(ProxyNetwork.name(owner), network.httpPort(owner))).toList();
+        this.addresses =
+                IntStream.range(0, OwnerProcesses.COUNT)
+                        .mapToObj(
+                                owner ->
+                                        new NodeAddress(
+                                                ProxyNetwork.name(owner), network.httpPort(owner)))
+                        .toList();
     }
 
     /**
@@ -97,25 +133,38 @@ final class LinearizabilityTrial implements AutoCloseable {
         owners.start();
         for (int i = 0; i < COORDINATORS; i++) coordinators.add(coordinator(i));
         declareCounters(coordinators.getFirst());
-        MetadataState initial = MetadataState.of(coordinators.getFirst().confirmedImage(Deadline.after(TIMEOUT)));
+        MetadataState initial =
+                MetadataState.of(coordinators.getFirst().confirmedImage(Deadline.after(TIMEOUT)));
         List<RecordingClient> all = clients(initial);
         List<String> faults;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> running = new ArrayList<>();
             for (RecordingClient client : all) running.add(threads.submit(client));
-            var injector = new OwnerFaultInjector(network, owners, () -> completedCalls(all), new Random(random.nextLong()));
-            faults = injector.injectAll(OwnerFault.plan(random, OwnerProcesses.COUNT, FAULTS_OF_EACH_KIND));
+            var injector =
+                    new OwnerFaultInjector(
+                            network,
+                            owners,
+                            () -> completedCalls(all),
+                            new Random(random.nextLong()));
+            faults =
+                    injector.injectAll(
+                            OwnerFault.plan(random, OwnerProcesses.COUNT, FAULTS_OF_EACH_KIND));
             await().atMost(TIMEOUT).until(() -> completedCalls(all) >= COMPLETED_CALLS_MIN);
             all.forEach(RecordingClient::stop);
             for (Future<?> each : running) each.get();
         } catch (ExecutionException failed) {
             throw new IllegalStateException("a client got an unexpected error", failed);
         }
-        for (RecordingClient client : all) await().atMost(TIMEOUT).ignoreExceptions().until(client::finalRead);
+        for (RecordingClient client : all) {
+            await().atMost(TIMEOUT).ignoreExceptions().until(client::finalRead);
+        }
         awaitSameImages();
         var operations = new ArrayList<HistoryOperation<Call, CallResult>>();
         all.forEach(client -> operations.addAll(client.operations()));
-        return new Result(new CallHistory(initial, operations), faults, all.stream().flatMap(client -> client.notExecuted().stream()).toList());
+        return new Result(
+                new CallHistory(initial, operations),
+                faults,
+                all.stream().flatMap(client -> client.notExecuted().stream()).toList());
     }
 
     private static long completedCalls(List<RecordingClient> clients) {
@@ -123,26 +172,54 @@ final class LinearizabilityTrial implements AutoCloseable {
     }
 
     private RaftMetadataAuthority coordinator(int number) {
-        var found = new OwnerDiscovery(config(), addresses, proposer(), node -> shardClientsOf(number).at(node.uri()).owner());
-        return found.connect(StateFile.open(directory.resolve("coordinator-" + number + ".json")), Deadline.after(TIMEOUT));
+        var found =
+                new OwnerDiscovery(
+                        config(),
+                        addresses,
+                        proposer(),
+                        node -> shardClientsOf(number).at(node.uri()).owner());
+        return found.connect(
+                StateFile.open(directory.resolve("coordinator-" + number + ".json")),
+                Deadline.after(TIMEOUT));
     }
 
     /** Returns clients that use the links of one caller that is not an owner. */
     private ShardClients shardClientsOf(int number) {
         while (clients.size() <= number) {
             int caller = OwnerProcesses.COUNT + clients.size();
-            clients.add(ShardClients.overChannels(node -> {
-                var proxyAddress = network.proxyAddress(caller, ProxyNetwork.owner(node.host()));
-                return NettyChannelBuilder.forAddress(proxyAddress).usePlaintext().build();
-            }));
+            clients.add(
+                    ShardClients.overChannels(
+                            node -> {
+                                var proxyAddress =
+                                        network.proxyAddress(
+                                                caller, ProxyNetwork.owner(node.host()));
+                                return NettyChannelBuilder.forAddress(proxyAddress)
+                                        .usePlaintext()
+                                        .build();
+                            }));
         }
         return clients.get(number);
     }
 
     private ClusterConfig config() {
         var groups = new ArrayList<ClusterConfig.Group>();
-        for (NodeAddress address : addresses) groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
-        return new ClusterConfig(8, Durability.DEFAULT, groups, List.of(), List.of(), null, null, null, null, null, null, null, null);
+        for (NodeAddress address : addresses) {
+            groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
+        }
+        return new ClusterConfig(
+                8,
+                Durability.DEFAULT,
+                groups,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
     private byte[] proposer() {
@@ -152,27 +229,60 @@ final class LinearizabilityTrial implements AutoCloseable {
     }
 
     private static void declareCounters(RaftMetadataAuthority coordinator) {
-        coordinator.propose(new Command.CreateDatabase(MetadataState.COUNTERS_DATABASE), Deadline.after(TIMEOUT));
+        coordinator.propose(
+                new Command.CreateDatabase(MetadataState.COUNTERS_DATABASE),
+                Deadline.after(TIMEOUT));
         for (int i = 0; i < COUNTERS; i++) {
             var name = new CollectionName(MetadataState.COUNTERS_DATABASE, "c" + i);
-            coordinator.propose(new Command.DeclareCollection(name, new CollectionSpec(0, ElementType.FLOAT32, null), null), Deadline.after(TIMEOUT));
+            coordinator.propose(
+                    new Command.DeclareCollection(
+                            name, new CollectionSpec(0, ElementType.FLOAT32, null), null),
+                    Deadline.after(TIMEOUT));
         }
     }
 
     private List<RecordingClient> clients(MetadataState initial) {
         var endpoints = new ArrayList<MetadataEndpoint>();
         for (int i = 0; i < CLIENTS_EACH; i++) {
-            for (RaftMetadataAuthority coordinator : coordinators) endpoints.add(MetadataEndpoint.coordinator(coordinator));
+            for (RaftMetadataAuthority coordinator : coordinators) {
+                endpoints.add(MetadataEndpoint.coordinator(coordinator));
+            }
             ShardClients directClients = shardClientsOf(COORDINATORS);
-            endpoints.add(MetadataEndpoint.anyOwner(addresses.stream().map(node -> directClients.at(node.uri()).owner()).toList(), proposer(), new Random(random.nextLong())));
+            endpoints.add(
+                    MetadataEndpoint.anyOwner(
+                            addresses.stream()
+                                    .map(node -> directClients.at(node.uri()).owner())
+                                    .toList(),
+                            proposer(),
+                            new Random(random.nextLong())));
         }
-        return IntStream.range(0, endpoints.size()).mapToObj(i -> new RecordingClient(i, initial, endpoints.get(i), new Random(random.nextLong()))).toList();
+        return IntStream.range(0, endpoints.size())
+                .mapToObj(
+                        i ->
+                                new RecordingClient(
+                                        i,
+                                        initial,
+                                        endpoints.get(i),
+                                        new Random(random.nextLong())))
+                .toList();
     }
 
     /** Waits until all owners have caught up, and checks that their images are equal. */
     private void awaitSameImages() {
-        List<ReadImageReply> images = await().atMost(TIMEOUT).ignoreExceptions().until(owners::images, all -> all.stream().map(ReadImageReply::getPosition).distinct().count() == 1);
-        assertThat(images.stream().distinct()).as("distinct images at the same log position").hasSize(1);
+        List<ReadImageReply> images =
+                await().atMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .until(
+                                owners::images,
+                                all ->
+                                        all.stream()
+                                                        .map(ReadImageReply::getPosition)
+                                                        .distinct()
+                                                        .count()
+                                                == 1);
+        assertThat(images.stream().distinct())
+                .as("distinct images at the same log position")
+                .hasSize(1);
     }
 
     @Override

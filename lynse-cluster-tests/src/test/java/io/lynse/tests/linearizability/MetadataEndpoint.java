@@ -6,6 +6,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,12 +22,18 @@ interface MetadataEndpoint {
      */
     CallResult execute(Call call);
 
-    /** Returns the endpoint that a coordinator uses, which tries the owners in turn until one responds. */
+    /**
+     * Returns the endpoint that a coordinator uses, which tries the owners in turn until one
+     * responds.
+     */
     static MetadataEndpoint coordinator(RaftMetadataAuthority authority) {
-        return call -> switch (call) {
-            case Call.Read _ -> observed(authority.confirmedImage(Deadline.after(TIMEOUT)));
-            case Call.Propose(var command) -> MetadataState.resultOf(authority.propose(command, Deadline.after(TIMEOUT)).records());
-        };
+        return call ->
+                switch (call) {
+                    case Call.Read _ -> observed(authority.confirmedImage(Deadline.after(TIMEOUT)));
+                    case Call.Propose(var command) ->
+                            MetadataState.resultOf(
+                                    authority.propose(command, Deadline.after(TIMEOUT)).records());
+                };
     }
 
     Duration TIMEOUT = Duration.ofSeconds(3);
@@ -35,7 +42,11 @@ interface MetadataEndpoint {
         return new CallResult.Observed(MetadataState.of(image));
     }
 
-    /** Returns an endpoint that calls one random owner. After an unknown outcome, it sometimes retries the same proposal at a random owner. Unlike a coordinator, it does not avoid owners that were slow before. */
+    /**
+     * Returns an endpoint that calls one random owner. After an unknown outcome, it sometimes
+     * retries the same proposal at a random owner. Unlike a coordinator, it does not avoid owners
+     * that were slow before.
+     */
     static MetadataEndpoint anyOwner(List<OwnerClient> owners, byte[] proposer, Random random) {
         return new MetadataEndpoint() {
             private long proposals;
@@ -43,24 +54,41 @@ interface MetadataEndpoint {
             @Override
             public CallResult execute(Call call) {
                 return switch (call) {
-                    case Call.Read _ -> observed(Objects.requireNonNull(randomOwner().read(shortDeadline()).image()));
-                    case Call.Propose propose -> propose(propose, new OwnerClient.ProposalId(proposer, ++proposals));
+                    case Call.Read _ ->
+                            observed(
+                                    Objects.requireNonNull(
+                                            randomOwner().read(shortDeadline()).image()));
+                    case Call.Propose propose ->
+                            propose(propose, new OwnerClient.ProposalId(proposer, ++proposals));
                 };
             }
 
             private CallResult propose(Call.Propose propose, OwnerClient.ProposalId id) {
                 try {
-                    return MetadataState.resultOf(randomOwner().propose(id, propose.command(), shortDeadline()).records());
+                    return MetadataState.resultOf(
+                            randomOwner()
+                                    .propose(id, propose.command(), shortDeadline())
+                                    .records());
                 } catch (LynseException failed) {
-                    if (!(failed.error() instanceof LynseError.OutcomeUnknown) || random.nextBoolean()) throw failed;
+                    if (!(failed.error() instanceof LynseError.OutcomeUnknown)
+                            || random.nextBoolean()) {
+                        throw failed;
+                    }
                     return retry(propose, id, failed);
                 }
             }
 
-            /** Retries a proposal. The outcome stays unknown unless the retry gets a definite result. */
-            private CallResult retry(Call.Propose propose, OwnerClient.ProposalId id, LynseException first) {
+            /**
+             * Retries a proposal. The outcome stays unknown unless the retry gets a definite
+             * result.
+             */
+            private CallResult retry(
+                    Call.Propose propose, OwnerClient.ProposalId id, LynseException first) {
                 try {
-                    return MetadataState.resultOf(randomOwner().propose(id, propose.command(), shortDeadline()).records());
+                    return MetadataState.resultOf(
+                            randomOwner()
+                                    .propose(id, propose.command(), shortDeadline())
+                                    .records());
                 } catch (LynseException failed) {
                     throw failed.error() instanceof LynseError.Unavailable ? first : failed;
                 }

@@ -10,7 +10,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Injects a schedule of faults from a single thread. Afterwards all owners are running and all links work. */
+/**
+ * Injects a schedule of faults from a single thread. Afterwards all owners are running and all
+ * links work.
+ */
 final class OwnerFaultInjector {
 
     private static final long POLL_MILLIS = 10;
@@ -25,8 +28,10 @@ final class OwnerFaultInjector {
     private final OwnerProcesses owners;
     private final LongSupplier completedCalls;
     private final Random random;
-    private final PriorityQueue<ScheduledAction> scheduled = new PriorityQueue<>(Comparator.comparingLong(ScheduledAction::nanos));
-    private final BitSet affected = new BitSet(); // owners that are killed or paused, and must get no further signal
+    private final PriorityQueue<ScheduledAction> scheduled =
+            new PriorityQueue<>(Comparator.comparingLong(ScheduledAction::nanos));
+    // Owners that are killed or paused, and must get no further signal.
+    private final BitSet affected = new BitSet();
     private final List<String> history = new ArrayList<>();
     private final long startNanos = System.nanoTime();
 
@@ -35,19 +40,28 @@ final class OwnerFaultInjector {
      *
      * @param completedCalls supplies the number of calls that clients have completed
      */
-    OwnerFaultInjector(ProxyNetwork network, OwnerProcesses owners, LongSupplier completedCalls, Random random) {
+    OwnerFaultInjector(
+            ProxyNetwork network,
+            OwnerProcesses owners,
+            LongSupplier completedCalls,
+            Random random) {
         this.network = network;
         this.owners = owners;
         this.completedCalls = completedCalls;
         this.random = random;
     }
 
-    /** Injects the faults. After the last one has ended, returns the history, one line per event. */
+    /**
+     * Injects the faults. After the last one has ended, returns the history, one line per event.
+     */
     List<String> injectAll(List<OwnerFault> plan) throws IOException, InterruptedException {
         for (OwnerFault fault : plan) {
             long targetCalls = completedCalls.getAsLong() + fault.afterCalls();
-            long latestStartNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.delayMillisMax());
-            do runDueActions(POLL_MILLIS); while (completedCalls.getAsLong() < targetCalls && System.nanoTime() < latestStartNanos);
+            long latestStartNanos =
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.delayMillisMax());
+            do runDueActions(POLL_MILLIS);
+            while (completedCalls.getAsLong() < targetCalls
+                    && System.nanoTime() < latestStartNanos);
             begin(fault);
         }
         while (!scheduled.isEmpty()) runDueActions(POLL_MILLIS);
@@ -56,25 +70,34 @@ final class OwnerFaultInjector {
 
     private void runDueActions(long millis) throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(millis);
-        while (!scheduled.isEmpty() && scheduled.element().nanos() <= System.nanoTime()) scheduled.remove().action().run();
+        while (!scheduled.isEmpty() && scheduled.element().nanos() <= System.nanoTime()) {
+            scheduled.remove().action().run();
+        }
     }
 
     private void schedule(long millis, Action action) {
-        scheduled.add(new ScheduledAction(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), action));
+        scheduled.add(
+                new ScheduledAction(
+                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), action));
     }
 
     private void begin(OwnerFault fault) throws IOException, InterruptedException {
-        int preferred = fault.targetsLeader() ? owners.leader().orElse(fault.owner()) : fault.owner();
-        int owner = affected.get(preferred) && fault.kind() != OwnerFault.Kind.PARTITION ? affected.nextClearBit(0) : preferred;
+        int preferred =
+                fault.targetsLeader() ? owners.leader().orElse(fault.owner()) : fault.owner();
+        int owner =
+                affected.get(preferred) && fault.kind() != OwnerFault.Kind.PARTITION
+                        ? affected.nextClearBit(0)
+                        : preferred;
         if (owner >= OwnerProcesses.COUNT) {
             schedule(POLL_MILLIS, () -> begin(fault));
             return;
         }
-        Action end = switch (fault.kind()) {
-            case KILL -> kill(owner);
-            case PAUSE -> pause(owner);
-            case PARTITION -> partition(owner);
-        };
+        Action end =
+                switch (fault.kind()) {
+                    case KILL -> kill(owner);
+                    case PAUSE -> pause(owner);
+                    case PARTITION -> partition(owner);
+                };
         schedule(fault.durationMillis(), end);
     }
 
@@ -113,9 +136,17 @@ final class OwnerFaultInjector {
     }
 
     private Action partition(int owner) {
-        PartitionShape shape = PartitionShape.values()[random.nextInt(PartitionShape.values().length)];
-        ProxyLink.FailureMode mode = ProxyLink.FailureMode.values()[random.nextInt(ProxyLink.FailureMode.values().length)];
-        List<ProxyLink> links = shape.links(network, owner, (owner + 1 + random.nextInt(OwnerProcesses.COUNT - 1)) % OwnerProcesses.COUNT);
+        PartitionShape shape =
+                PartitionShape.values()[random.nextInt(PartitionShape.values().length)];
+        ProxyLink.FailureMode mode =
+                ProxyLink.FailureMode.values()[
+                        random.nextInt(ProxyLink.FailureMode.values().length)];
+        List<ProxyLink> links =
+                shape.links(
+                        network,
+                        owner,
+                        (owner + 1 + random.nextInt(OwnerProcesses.COUNT - 1))
+                                % OwnerProcesses.COUNT);
         links.forEach(link -> link.fail(mode));
         log(owner, "is partitioned " + shape + ", " + mode);
         return () -> {
@@ -125,6 +156,11 @@ final class OwnerFaultInjector {
     }
 
     private void log(int owner, String event) {
-        history.add("%8.3f s  %s %s".formatted((System.nanoTime() - startNanos) / 1e9, ProxyNetwork.name(owner), event));
+        history.add(
+                "%8.3f s  %s %s"
+                        .formatted(
+                                (System.nanoTime() - startNanos) / 1e9,
+                                ProxyNetwork.name(owner),
+                                event));
     }
 }

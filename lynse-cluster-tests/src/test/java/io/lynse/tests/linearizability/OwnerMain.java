@@ -21,15 +21,22 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpSettings;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Runs a shard node without HTTP and Spring: only the engine, Raft and the gRPC server. The omitted parts are irrelevant to the metadata and account for most of the startup time. */
+/**
+ * Runs a shard node without HTTP and Spring: only the engine, Raft and the gRPC server. The omitted
+ * parts are irrelevant to the metadata and account for most of the startup time.
+ */
 final class OwnerMain {
 
-    /** Elections are as fast as a busy machine allows. Snapshots are frequent, so that restarts load one and lagging owners are sent one. */
+    /**
+     * Elections are as fast as a busy machine allows. Snapshots are frequent, so that restarts load
+     * one and lagging owners are sent one.
+     */
     private static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
 
     private static final int REQUEST_BYTES_MAX = 64 << 20;
@@ -44,18 +51,43 @@ final class OwnerMain {
     static void main(String[] args) throws IOException {
         Engine engine = Engine.open(EngineSettings.of(Path.of(args[0])).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        var rebuild = new ReplicaRebuild(
-                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new GrpcSnapshotSources(engine.nodeId(), NodeChannels.factory(null, Tls.NONE)),
-                new HybridClock(System::currentTimeMillis));
-        var member = MemberDriver.start(
-                engine.storage(), membership, rebuild, new GrpcPeers(NodeChannels.factory(null, Tls.NONE)), new GrpcGroupMetadata(NodeChannels.factory(null, Tls.NONE)), MemberDriver.SETTINGS, System::nanoTime);
-        var owner = MetadataOwner.start(engine.directory().resolve("metadata"), engine.nodeId(), SETTINGS, NodeChannels.factory(null, Tls.NONE));
+        var rebuild =
+                new ReplicaRebuild(
+                        engine.storage(),
+                        new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
+                        new GrpcSnapshotSources(
+                                engine.nodeId(), NodeChannels.factory(null, Tls.NONE)),
+                        new HybridClock(System::currentTimeMillis));
+        var member =
+                MemberDriver.start(
+                        engine.storage(),
+                        membership,
+                        rebuild,
+                        new GrpcPeers(NodeChannels.factory(null, Tls.NONE)),
+                        new GrpcGroupMetadata(NodeChannels.factory(null, Tls.NONE)),
+                        MemberDriver.SETTINGS,
+                        System::nanoTime);
+        var owner =
+                MetadataOwner.start(
+                        engine.directory().resolve("metadata"),
+                        engine.nodeId(),
+                        SETTINGS,
+                        NodeChannels.factory(null, Tls.NONE));
         var budget = new MemoryBudget("on the heap", REQUEST_BYTES_MAX);
         GrpcServer.start(
-                engine, membership, member, owner, () -> new RequestMemory(budget, budget), new GrpcSettings(true, 0, null), CatchUpSettings.DEFAULT, new Credentials(ApiKeys.NONE, Tls.NONE), "test",
+                engine,
+                membership,
+                member,
+                owner,
+                () -> new RequestMemory(budget, budget),
+                new GrpcSettings(true, 0, null),
+                CatchUpSettings.DEFAULT,
+                new Credentials(ApiKeys.NONE, Tls.NONE),
+                "test",
                 new InetSocketAddress("127.0.0.1", Integer.parseInt(args[1])));
         System.out.println("listening");
-        // Exit when the test process ends for any reason, which closes this process's standard input.
+        // Exit when the test process ends for any reason, which closes this process's standard
+        // input.
         while (System.in.read() >= 0) continue;
         Runtime.getRuntime().halt(0);
     }

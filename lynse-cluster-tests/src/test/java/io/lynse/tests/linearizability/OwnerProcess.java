@@ -4,6 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Repository;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
@@ -12,17 +15,28 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** One metadata owner across restarts. Its port, directory and log file stay the same. Its output goes to {@code owner-N.log}. */
+/**
+ * One metadata owner across restarts. Its port, directory and log file stay the same. Its output
+ * goes to {@code owner-N.log}.
+ */
 final class OwnerProcess implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
     /** The processes are short-lived, so the C2 compiler would cost more than it gains. */
-    private static final List<String> JVM = List.of(
-            "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=64m", "-XX:+UseSerialGC", "-Xmx256m", "--add-modules", "jdk.incubator.vector",
-            "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Dlogback.configurationFile=logback-owner.xml");
+    private static final List<String> JVM =
+            List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:ReservedCodeCacheSize=240m",
+                    "-XX:MetaspaceSize=64m",
+                    "-XX:+UseSerialGC",
+                    "-Xmx256m",
+                    "--add-modules",
+                    "jdk.incubator.vector",
+                    "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow",
+                    "-Dlogback.configurationFile=logback-owner.xml");
 
     private final int number;
     private final Path directory;
@@ -46,17 +60,32 @@ final class OwnerProcess implements AutoCloseable {
         command.add("-Djdk.net.hosts.file=" + hostsFile());
         command.addAll(classPathOptions());
         command.add(OwnerMain.class.getName());
-        command.addAll(List.of(directory.resolve(ProxyNetwork.name(number)).toString(), Integer.toString(network.address(number).getPort())));
+        command.addAll(
+                List.of(
+                        directory.resolve(ProxyNetwork.name(number)).toString(),
+                        Integer.toString(network.address(number).getPort())));
         process = LynseProcess.startJvm(ProxyNetwork.name(number), directory, command);
     }
 
-    /** Returns the class path options. With {@code -Dlynse.packed=true}, after a build, they use the packaged shard node and its CDS archive, which cuts the startup time by a third. Otherwise they use the compiled classes, which may be newer. */
+    /**
+     * Returns the class path options. With {@code -Dlynse.packed=true}, after a build, they use the
+     * packaged shard node and its CDS archive, which cuts the startup time by a third. Otherwise
+     * they use the compiled classes, which may be newer.
+     */
     private static List<String> classPathOptions() {
         Path packed = Repository.root().resolve("lynse-shard-service/target/start");
         Path archive = packed.resolve("classes.jsa");
-        if (!Boolean.getBoolean("lynse.packed")) return List.of("-cp", System.getProperty("java.class.path"));
-        String testClasses = OwnerMain.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off", "-Xlog:aot*=off", "-cp", packed.resolve("app.jar") + File.pathSeparator + testClasses);
+        if (!Boolean.getBoolean("lynse.packed")) {
+            return List.of("-cp", System.getProperty("java.class.path"));
+        }
+        String testClasses =
+                OwnerMain.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+        return List.of(
+                "-XX:SharedArchiveFile=" + archive,
+                "-Xlog:cds*=off",
+                "-Xlog:aot*=off",
+                "-cp",
+                packed.resolve("app.jar") + File.pathSeparator + testClasses);
     }
 
     void awaitListening() {
@@ -88,7 +117,9 @@ final class OwnerProcess implements AutoCloseable {
     }
 
     private LynseProcess running() {
-        if (process == null) throw new IllegalStateException(ProxyNetwork.name(number) + " was never started");
+        if (process == null) {
+            throw new IllegalStateException(ProxyNetwork.name(number) + " was never started");
+        }
         return process;
     }
 

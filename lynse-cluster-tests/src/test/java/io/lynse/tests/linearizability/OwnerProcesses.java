@@ -8,6 +8,7 @@ import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ final class OwnerProcesses implements AutoCloseable {
     OwnerProcesses(Path directory, ProxyNetwork network) throws IOException {
         for (int owner = 0; owner < COUNT; owner++) {
             processes.add(new OwnerProcess(owner, directory, network));
-            channels.add(NettyChannelBuilder.forAddress(network.address(owner)).usePlaintext().build());
+            channels.add(
+                    NettyChannelBuilder.forAddress(network.address(owner)).usePlaintext().build());
         }
     }
 
@@ -42,31 +44,42 @@ final class OwnerProcesses implements AutoCloseable {
         return processes.get(owner);
     }
 
-    /** Returns the owner that claims to be the leader in the highest term, or empty if no responding owner does. */
+    /**
+     * Returns the owner that claims to be the leader in the highest term, or empty if no responding
+     * owner does.
+     */
     Optional<Integer> leader() {
         record LeaderClaim(int owner, OwnerReport report) {}
         var claims = new ArrayList<LeaderClaim>();
         for (int owner = 0; owner < COUNT; owner++) {
             try {
-                OwnerReport report = stub(owner).describe(DescribeOwnerRequest.getDefaultInstance());
+                OwnerReport report =
+                        stub(owner).describe(DescribeOwnerRequest.getDefaultInstance());
                 if (report.getRole().equals("leader")) claims.add(new LeaderClaim(owner, report));
             } catch (StatusRuntimeException unresponsive) {
                 channels.get(owner).resetConnectBackoff();
             }
         }
-        return claims.stream().max(Comparator.comparingLong((LeaderClaim each) -> each.report().getTerm())).map(LeaderClaim::owner);
+        return claims.stream()
+                .max(Comparator.comparingLong((LeaderClaim each) -> each.report().getTerm()))
+                .map(LeaderClaim::owner);
     }
 
     /** Returns each owner's local image, without consulting the quorum. */
     List<ReadImageReply> images() {
-        return IntStream.range(0, COUNT).mapToObj(owner -> {
-            channels.get(owner).resetConnectBackoff();
-            return stub(owner).read(ReadImageRequest.newBuilder().setStale(true).build());
-        }).toList();
+        return IntStream.range(0, COUNT)
+                .mapToObj(
+                        owner -> {
+                            channels.get(owner).resetConnectBackoff();
+                            return stub(owner)
+                                    .read(ReadImageRequest.newBuilder().setStale(true).build());
+                        })
+                .toList();
     }
 
     private MetadataOwnerGrpc.MetadataOwnerBlockingStub stub(int owner) {
-        return MetadataOwnerGrpc.newBlockingStub(channels.get(owner)).withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return MetadataOwnerGrpc.newBlockingStub(channels.get(owner))
+                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -6,7 +6,10 @@ import java.util.List;
 /** Which links of a metadata owner a partition breaks. */
 enum PartitionShape {
 
-    /** The owner is isolated from the other owners. Clients can still reach it, and must not get stale results. */
+    /**
+     * The owner is isolated from the other owners. Clients can still reach it, and must not get
+     * stale results.
+     */
     FROM_OWNERS {
         @Override
         List<ProxyLink> links(ProxyNetwork network, int owner, int other) {

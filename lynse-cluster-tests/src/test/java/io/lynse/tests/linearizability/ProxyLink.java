@@ -1,5 +1,7 @@
 package io.lynse.tests.linearizability;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,13 +13,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
-/** A TCP proxy from one caller to one node. Several faults can break it at once, and it works again when all of them are healed. */
+/**
+ * A TCP proxy from one caller to one node. Several faults can break it at once, and it works again
+ * when all of them are healed.
+ */
 public final class ProxyLink implements AutoCloseable {
 
     public enum FailureMode {
-        /** Traffic is held back without any error. Data in flight is delivered after healing, as with TCP retransmission. */
+        /**
+         * Traffic is held back without any error. Data in flight is delivered after healing, as
+         * with TCP retransmission.
+         */
         BLACKHOLE,
         /** Open connections are closed, and new ones get "connection refused". */
         RESET
@@ -100,7 +107,8 @@ public final class ProxyLink implements AutoCloseable {
 
     private void serve(Socket caller) {
         var callee = new Socket();
-        try (caller; callee) {
+        try (caller;
+                callee) {
             if (!tryRegister(caller, callee)) return;
             awaitUnblocked();
             callee.setTcpNoDelay(true);
@@ -119,11 +127,17 @@ public final class ProxyLink implements AutoCloseable {
         }
     }
 
-    /** Registers a connection, unless the link is down. A server socket may accept one more connection while it is being closed. */
+    /**
+     * Registers a connection, unless the link is down. A server socket may accept one more
+     * connection while it is being closed.
+     */
     private boolean tryRegister(Socket caller, Socket callee) {
         lock.lock();
         try {
-            return resetFaults == 0 && !closed && openSockets.add(caller) && openSockets.add(callee);
+            return resetFaults == 0
+                    && !closed
+                    && openSockets.add(caller)
+                    && openSockets.add(callee);
         } finally {
             lock.unlock();
         }
@@ -132,7 +146,8 @@ public final class ProxyLink implements AutoCloseable {
     /** Copies bytes until either socket is closed, then closes both. */
     private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (from; to) {
+        try (from;
+                to) {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {

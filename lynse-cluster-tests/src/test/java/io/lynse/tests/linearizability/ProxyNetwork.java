@@ -1,6 +1,7 @@
 package io.lynse.tests.linearizability;
 
 import io.lynse.testkit.process.FreePorts;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -12,7 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The owners' network, on one machine and without root privileges. There is one proxy for each pair of caller and owner. As in production, every owner has one address: the name {@code owner-N} and a port. Each caller resolves that name to its own loopback address, where its proxy listens. Each pair can therefore be partitioned separately, and in only one direction.
+ * The owners' network, on one machine and without root privileges. There is one proxy for each pair
+ * of caller and owner. As in production, every owner has one address: the name {@code owner-N} and
+ * a port. Each caller resolves that name to its own loopback address, where its proxy listens. Each
+ * pair can therefore be partitioned separately, and in only one direction.
  *
  * <p>Linux provides the loopback addresses other than 127.0.0.1 by default.
  */
@@ -34,7 +38,11 @@ final class ProxyNetwork implements AutoCloseable {
         httpPorts = FreePorts.find(owners);
         for (int caller = 0; caller < owners + others; caller++) {
             for (int owner = 0; owner < owners; owner++) {
-                if (caller != owner) links.put(new Pair(caller, owner), new ProxyLink(proxyAddress(caller, owner), address(owner)));
+                if (caller != owner) {
+                    links.put(
+                            new Pair(caller, owner),
+                            new ProxyLink(proxyAddress(caller, owner), address(owner)));
+                }
             }
         }
     }
@@ -59,37 +67,53 @@ final class ProxyNetwork implements AutoCloseable {
 
     /** Returns the address of the proxy through which a caller reaches an owner. */
     InetSocketAddress proxyAddress(int caller, int owner) {
-        return new InetSocketAddress("127.0." + (caller + 1) + "." + (owner + 1), httpPort(owner) + GRPC_PORT_OFFSET);
+        return new InetSocketAddress(
+                "127.0." + (caller + 1) + "." + (owner + 1), httpPort(owner) + GRPC_PORT_OFFSET);
     }
 
     /** Returns the host names as one owner resolves them, in {@code /etc/hosts} format. */
     String hosts(int caller) {
         return IntStream.range(0, httpPorts.size())
-                .mapToObj(owner -> (owner == caller ? address(owner) : proxyAddress(caller, owner)).getAddress().getHostAddress() + " " + name(owner) + "\n")
+                .mapToObj(
+                        owner ->
+                                (owner == caller ? address(owner) : proxyAddress(caller, owner))
+                                                .getAddress()
+                                                .getHostAddress()
+                                        + " "
+                                        + name(owner)
+                                        + "\n")
                 .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
     }
 
     ProxyLink link(int caller, int owner) {
-        return Objects.requireNonNull(links.get(new Pair(caller, owner)), () -> caller + " to " + owner);
+        return Objects.requireNonNull(
+                links.get(new Pair(caller, owner)), () -> caller + " to " + owner);
     }
 
     /** Returns the links from all callers to an owner. */
     List<ProxyLink> to(int owner) {
         var found = new ArrayList<ProxyLink>();
-        links.forEach((pair, link) -> {
-            if (pair.owner() == owner) found.add(link);
-        });
+        links.forEach(
+                (pair, link) -> {
+                    if (pair.owner() == owner) found.add(link);
+                });
         return found;
     }
 
     /** Returns the links from the other owners to this owner. */
     List<ProxyLink> fromOwnersTo(int owner) {
-        return IntStream.range(0, httpPorts.size()).filter(caller -> caller != owner).mapToObj(caller -> link(caller, owner)).toList();
+        return IntStream.range(0, httpPorts.size())
+                .filter(caller -> caller != owner)
+                .mapToObj(caller -> link(caller, owner))
+                .toList();
     }
 
     /** Returns the links from this owner to the other owners. */
     List<ProxyLink> toOwnersFrom(int owner) {
-        return IntStream.range(0, httpPorts.size()).filter(other -> other != owner).mapToObj(other -> link(owner, other)).toList();
+        return IntStream.range(0, httpPorts.size())
+                .filter(other -> other != owner)
+                .mapToObj(other -> link(owner, other))
+                .toList();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.lynse.tests.linearizability;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,7 +17,8 @@ final class RecordingClient implements Runnable {
     private final CallGenerator generator;
     private final MetadataEndpoint endpoint;
     private final Random random;
-    private final List<HistoryOperation<Call, CallResult>> operations = new CopyOnWriteArrayList<>();
+    private final List<HistoryOperation<Call, CallResult>> operations =
+            new CopyOnWriteArrayList<>();
     private final List<String> notExecuted = new CopyOnWriteArrayList<>();
     private volatile boolean stop;
     private volatile long completedCount; // written only by the client's own thread
@@ -36,7 +38,10 @@ final class RecordingClient implements Runnable {
         return completedCount;
     }
 
-    /** Returns the calls that were reported as not executed. If one took effect anyway, the history is not linearizable. */
+    /**
+     * Returns the calls that were reported as not executed. If one took effect anyway, the history
+     * is not linearizable.
+     */
     List<String> notExecuted() {
         return notExecuted;
     }
@@ -73,7 +78,8 @@ final class RecordingClient implements Runnable {
     }
 
     private void recordResult(Call call, long invoked, CallResult result) {
-        operations.add(HistoryOperation.completed(number, call, invoked, result, System.nanoTime()));
+        operations.add(
+                HistoryOperation.completed(number, call, invoked, result, System.nanoTime()));
         completedCount++;
         generator.observe(result);
     }
@@ -82,15 +88,22 @@ final class RecordingClient implements Runnable {
         LynseError error = failed.error();
         if (call instanceof Call.Propose) {
             switch (error) {
-                case LynseError.InvalidArgument _, LynseError.NotFound _, LynseError.AlreadyExists _, LynseError.Conflict _ -> recordResult(call, invoked, CallResult.REJECTED);
-                case LynseError.OutcomeUnknown _ -> operations.add(HistoryOperation.unknown(number, call, invoked));
-                case LynseError.Unavailable _, LynseError.Overloaded _ -> notExecuted.add(call + ": " + error.message());
+                case LynseError.InvalidArgument _,
+                        LynseError.NotFound _,
+                        LynseError.AlreadyExists _,
+                        LynseError.Conflict _ ->
+                        recordResult(call, invoked, CallResult.REJECTED);
+                case LynseError.OutcomeUnknown _ ->
+                        operations.add(HistoryOperation.unknown(number, call, invoked));
+                case LynseError.Unavailable _, LynseError.Overloaded _ ->
+                        notExecuted.add(call + ": " + error.message());
                 default -> throw failed;
             }
             return;
         }
         switch (error) {
-            case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.DeadlineExceeded _ -> notExecuted.add(call + ": " + error.message());
+            case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.DeadlineExceeded _ ->
+                    notExecuted.add(call + ": " + error.message());
             default -> throw failed;
         }
     }

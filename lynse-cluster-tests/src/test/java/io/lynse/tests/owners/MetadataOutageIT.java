@@ -17,6 +17,15 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,18 +34,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
-/** Tests a coordinator while metadata owners are down. The cluster has four single-node groups, of which the first three are the owners. */
+/**
+ * Tests a coordinator while metadata owners are down. The cluster has four single-node groups, of
+ * which the first three are the owners.
+ */
 class MetadataOutageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final Map<String, Object> NAME = Map.of("database_name", "db", "collection_name", "rows");
+    private static final Map<String, Object> NAME =
+            Map.of("database_name", "db", "collection_name", "rows");
 
     @TempDir Path directory;
     private ShardNodes nodes;
@@ -47,10 +54,20 @@ class MetadataOutageIT {
     void start() throws IOException {
         nodes = ShardNodes.withoutHttp(directory.resolve("nodes"), 4);
         var groups = nodes.addresses().stream().map(node -> Map.of("primary", node.uri())).toList();
-        cluster = ClusterConfigFile.parse(directory.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("bucket_count", 64, "shard_groups", groups)));
+        cluster =
+                ClusterConfigFile.parse(
+                        directory.resolve("cluster.json"),
+                        Api.JSON.writeValueAsString(
+                                Map.of("bucket_count", 64, "shard_groups", groups)));
         startCoordinator(cluster.inferredOwners());
-        await().atMost(TIMEOUT).until(() -> api().post("/create_database", Map.of("database_name", "db")).status() == 200);
-        await().atMost(TIMEOUT).until(() -> api().post("/required_collection", with("dim", 2)).status() == 200);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                api().post("/create_database", Map.of("database_name", "db"))
+                                                .status()
+                                        == 200);
+        await().atMost(TIMEOUT)
+                .until(() -> api().post("/required_collection", with("dim", 2)).status() == 200);
     }
 
     @AfterEach
@@ -61,11 +78,18 @@ class MetadataOutageIT {
 
     @Test
     void metadataToleratesOneOwnerDownButNotTwo() throws IOException {
-        await().atMost(TIMEOUT).until(() -> metadata().at("/healthy_owners").asInt() == 3 && !metadata().at("/degraded").asBoolean());
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                metadata().at("/healthy_owners").asInt() == 3
+                                        && !metadata().at("/degraded").asBoolean());
         JsonNode healthy = metadata();
         assertThat(healthy.at("/mode").asString()).isEqualTo("replicated");
-        assertThat(healthy.at("/owners")).hasSize(3).allSatisfy(owner -> assertThat(owner.at("/healthy").asBoolean()).isTrue());
-        assertThat(healthy.at("/owners/0/uri").asString()).isIn(nodes.addresses().stream().map(Object::toString).toList());
+        assertThat(healthy.at("/owners"))
+                .hasSize(3)
+                .allSatisfy(owner -> assertThat(owner.at("/healthy").asBoolean()).isTrue());
+        assertThat(healthy.at("/owners/0/uri").asString())
+                .isIn(nodes.addresses().stream().map(Object::toString).toList());
         assertThat(healthy.at("/degraded").asBoolean()).isFalse();
         assertThat(healthy.at("/degraded_reasons")).isEmpty();
         assertThat(healthy.at("/quorum").asInt()).isEqualTo(2);
@@ -73,21 +97,42 @@ class MetadataOutageIT {
         assertThat(healthy.at("/committed_version").asLong()).isPositive();
 
         nodes.stop(1);
-        await().atMost(TIMEOUT).untilAsserted(() -> {
-            assertThat(metadata().at("/healthy_owners").asInt()).isEqualTo(2);
-            assertThat(metadata().at("/degraded_reasons").toString()).contains(nodes.addresses().get(1).grpcAddress());
-        });
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            assertThat(metadata().at("/healthy_owners").asInt()).isEqualTo(2);
+                            assertThat(metadata().at("/degraded_reasons").toString())
+                                    .contains(nodes.addresses().get(1).grpcAddress());
+                        });
         awaitDatabaseCreated("without-one");
 
         nodes.stop(2);
         await().atMost(TIMEOUT).until(() -> !metadata().at("/decides").asBoolean());
-        await().atMost(TIMEOUT).untilAsserted(() -> { // the old leader may accept one more proposal
-            ApiResponse rejected = createDatabase("without-two");
-            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-            assertThat(rejected.error()).contains("owners of the cluster's metadata cannot decide", nodes.addresses().get(1).uri() + " cannot be reached", "go on", "2 of 3");
-        });
-        ApiResponse unknown = api().post("/search", Map.of("database_name", "db", "collection_name", "new", "vector", List.of(1, 0)));
-        assertThat(unknown.status()).as("without a quorum, the collection is not known to be missing: %s", unknown).isEqualTo(503);
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> { // the old leader may accept one more proposal
+                            ApiResponse rejected = createDatabase("without-two");
+                            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                            assertThat(rejected.error())
+                                    .contains(
+                                            "owners of the cluster's metadata cannot decide",
+                                            nodes.addresses().get(1).uri() + " cannot be reached",
+                                            "go on",
+                                            "2 of 3");
+                        });
+        ApiResponse unknown =
+                api().post(
+                                "/search",
+                                Map.of(
+                                        "database_name",
+                                        "db",
+                                        "collection_name",
+                                        "new",
+                                        "vector",
+                                        List.of(1, 0)));
+        assertThat(unknown.status())
+                .as("without a quorum, the collection is not known to be missing: %s", unknown)
+                .isEqualTo(503);
         assertGroupsServe(0, 3);
 
         stopCoordinator();
@@ -105,9 +150,17 @@ class MetadataOutageIT {
         List<String> committed = uris(metadata());
         stopCoordinator();
         startCoordinator(List.of(nodes.addresses().get(3)));
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(uris(metadata())).isEqualTo(committed));
-        assertThat(metadata().at("/configured_owners/0").asString()).isEqualTo(nodes.addresses().get(3).uri());
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().at("/warnings").toString()).contains("127.0.0.1:" + nodes.addresses().get(3).grpcPort(), "changes nothing"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(uris(metadata())).isEqualTo(committed));
+        assertThat(metadata().at("/configured_owners/0").asString())
+                .isEqualTo(nodes.addresses().get(3).uri());
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(metadata().at("/warnings").toString())
+                                        .contains(
+                                                "127.0.0.1:" + nodes.addresses().get(3).grpcPort(),
+                                                "changes nothing"));
         await().atMost(TIMEOUT).until(() -> createDatabase("all-the-same").status() == 200);
     }
 
@@ -133,32 +186,58 @@ class MetadataOutageIT {
     private void assertGroupsServe(int... groups) {
         for (int group : groups) {
             String id = idIn("sg" + group);
-            await().atMost(TIMEOUT).untilAsserted(() -> {
-                ApiResponse written = api().post("/upsert", with("ids", List.of(id), "vectors", List.of(List.of(1, group))));
-                assertThat(written.status()).as("%s", written).isEqualTo(200);
-            });
-            await().atMost(TIMEOUT).untilAsserted(() -> {
-                ApiResponse read = api().post("/read_by_only_id", with("id", id));
-                assertThat(read.status()).as("%s", read).isEqualTo(200);
-            });
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> {
+                                ApiResponse written =
+                                        api().post(
+                                                        "/upsert",
+                                                        with(
+                                                                "ids",
+                                                                List.of(id),
+                                                                "vectors",
+                                                                List.of(List.of(1, group))));
+                                assertThat(written.status()).as("%s", written).isEqualTo(200);
+                            });
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> {
+                                ApiResponse read = api().post("/read_by_only_id", with("id", id));
+                                assertThat(read.status()).as("%s", read).isEqualTo(200);
+                            });
         }
     }
 
     private String idIn(String group) {
-        var image = Objects.requireNonNull(coordinator).context().getBean(MetadataAuthority.class).image();
-        CollectionImage collection = Objects.requireNonNull(image.collection(new CollectionName("db", "rows")));
+        var image =
+                Objects.requireNonNull(coordinator)
+                        .context()
+                        .getBean(MetadataAuthority.class)
+                        .image();
+        CollectionImage collection =
+                Objects.requireNonNull(image.collection(new CollectionName("db", "rows")));
         var hash = new BucketHash(collection.name(), collection.table().bucketCount());
-        return Stream.iterate(0, i -> i + 1).map(i -> "row-" + i)
-                .filter(id -> collection.table().groupOf(hash.bucketOf(RowId.of(id))).value().equals(group))
-                .findFirst().orElseThrow();
+        return Stream.iterate(0, i -> i + 1)
+                .map(i -> "row-" + i)
+                .filter(
+                        id ->
+                                collection
+                                        .table()
+                                        .groupOf(hash.bucketOf(RowId.of(id)))
+                                        .value()
+                                        .equals(group))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The request fails while a group is down, but the metadata change is still committed. */
     private void awaitDatabaseCreated(String database) {
-        await().atMost(TIMEOUT).untilAsserted(() -> {
-            createDatabase(database);
-            assertThat(api().get("/list_databases").text()).contains(database);
-        });
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> {
+                            createDatabase(database);
+                            assertThat(api().get("/list_databases").text()).contains(database);
+                        });
     }
 
     private ApiResponse createDatabase(String name) throws IOException {
@@ -170,7 +249,15 @@ class MetadataOutageIT {
     }
 
     private static List<String> uris(JsonNode metadata) {
-        return metadata.at("/owners").valueStream().map(owner -> owner.isString() ? owner.stringValue() : owner.at("/uri").stringValue()).sorted().toList();
+        return metadata.at("/owners")
+                .valueStream()
+                .map(
+                        owner ->
+                                owner.isString()
+                                        ? owner.stringValue()
+                                        : owner.at("/uri").stringValue())
+                .sorted()
+                .toList();
     }
 
     private static Map<String, Object> with(Object... more) {
@@ -184,9 +271,24 @@ class MetadataOutageIT {
     }
 
     private void startCoordinator(List<NodeAddress> owners) {
-        coordinator = Server.coordinator(
-                new CoordinatorSettings(cluster, directory.resolve("state.json"), ApiKeys.NONE, "c", "http://c:7637", Duration.ofSeconds(5), owners, TIMEOUT),
-                Map.of("server.address", "127.0.0.1", "lynse.health.interval", "500ms", "lynse.http.request-timeout", "6s"));
+        coordinator =
+                Server.coordinator(
+                        new CoordinatorSettings(
+                                cluster,
+                                directory.resolve("state.json"),
+                                ApiKeys.NONE,
+                                "c",
+                                "http://c:7637",
+                                Duration.ofSeconds(5),
+                                owners,
+                                TIMEOUT),
+                        Map.of(
+                                "server.address",
+                                "127.0.0.1",
+                                "lynse.health.interval",
+                                "500ms",
+                                "lynse.http.request-timeout",
+                                "6s"));
     }
 
     private void stopCoordinator() {

@@ -24,6 +24,12 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
 import io.lynse.tests.inprocess.ShardNodes;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a coordinator maintains the set of metadata owners on real shard nodes. */
 class OwnerKeeperIT {
@@ -56,15 +58,28 @@ class OwnerKeeperIT {
     void wipedOwnerRejoinsUnderItsNewId() throws Exception {
         ShardNodes nodes = nodes(3);
         RaftMetadataAuthority metadata = metadata(nodes, nodes.addresses());
-        OwnerController controller = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
-        await().atMost(TIMEOUT).until(() -> controller.status().owners().size() == 3 && !controller.status().isDegraded());
-        var lost = controller.status().owners().stream().filter(owner -> nodes.addresses().getFirst().uri().equals(owner.uri())).findFirst().orElseThrow().node();
+        OwnerController controller =
+                controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                controller.status().owners().size() == 3
+                                        && !controller.status().isDegraded());
+        var lost =
+                controller.status().owners().stream()
+                        .filter(owner -> nodes.addresses().getFirst().uri().equals(owner.uri()))
+                        .findFirst()
+                        .orElseThrow()
+                        .node();
         nodes.stop(0);
         nodes.wipe(0);
         await().atMost(TIMEOUT).until(() -> controller.status().isDegraded());
         nodes.start(0);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
-        assertThat(controller.status().owners()).hasSize(3).extracting(OwnersStatus.OwnerInfo::node).doesNotContain(lost);
+        assertThat(controller.status().owners())
+                .hasSize(3)
+                .extracting(OwnersStatus.OwnerInfo::node)
+                .doesNotContain(lost);
         nodes.stop(1);
         assertThat(createDatabase(metadata, "with the new one")).contains("with the new one");
     }
@@ -75,20 +90,39 @@ class OwnerKeeperIT {
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
         metadata.propose(new Command.CreateDatabase("db"), Deadline.after(TIMEOUT));
-        OwnerController controller = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
-        assertThat(uris(changeOwners(controller, all))).containsExactlyInAnyOrderElementsOf(all.stream().map(NodeAddress::uri).toList());
+        OwnerController controller =
+                controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
+        assertThat(uris(changeOwners(controller, all)))
+                .containsExactlyInAnyOrderElementsOf(all.stream().map(NodeAddress::uri).toList());
         nodes.stop(0);
-        assertThat(createDatabase(metadata, "without the first")).contains("db", "without the first");
+        assertThat(createDatabase(metadata, "without the first"))
+                .contains("db", "without the first");
         nodes.start(0);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
-        assertThat(uris(changeOwners(controller, all.subList(1, 2)))).containsExactly(all.get(1).uri());
-        for (NodeAddress left : List.of(all.get(0), all.get(2))) await().atMost(TIMEOUT).until(() -> clients.at(left.uri()).owner().describe(Deadline.after(TIMEOUT)).closed());
+        assertThat(uris(changeOwners(controller, all.subList(1, 2))))
+                .containsExactly(all.get(1).uri());
+        for (NodeAddress left : List.of(all.get(0), all.get(2))) {
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    clients.at(left.uri())
+                                            .owner()
+                                            .describe(Deadline.after(TIMEOUT))
+                                            .closed());
+        }
         assertThat(uris(changeOwners(controller, all))).as("and three again").hasSize(3);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
-        assertThat(uris(changeOwners(controller, all.subList(1, 2)))).containsExactly(all.get(1).uri());
+        assertThat(uris(changeOwners(controller, all.subList(1, 2))))
+                .containsExactly(all.get(1).uri());
         nodes.stop(0);
         nodes.stop(2);
-        assertThat(metadata.propose(new Command.CreateDatabase("alone"), Deadline.after(TIMEOUT)).image().databases()).hasSize(3);
+        assertThat(
+                        metadata.propose(
+                                        new Command.CreateDatabase("alone"),
+                                        Deadline.after(TIMEOUT))
+                                .image()
+                                .databases())
+                .hasSize(3);
     }
 
     /** Former owners keep their outdated metadata, and the configured owner is one of them. */
@@ -98,7 +132,8 @@ class OwnerKeeperIT {
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
         metadata.propose(new Command.CreateDatabase("kept"), Deadline.after(TIMEOUT));
-        OwnerController controller = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
+        OwnerController controller =
+                controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         changeOwners(controller, all);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
         changeOwners(controller, all.subList(1, 2));
@@ -110,39 +145,84 @@ class OwnerKeeperIT {
         nodes.stop(1);
         nodes.wipe(1);
         nodes.start(1);
-        assertThatThrownBy(() -> metadata(nodes, all.subList(0, 1))).isInstanceOf(ConfigException.class).hasMessageContaining("metadata recover --from-cache");
-        new MetadataRecovery(config(nodes), all.subList(0, 1), new byte[16], node -> clients.at(node.uri())).recover(cached, Deadline.after(TIMEOUT));
+        assertThatThrownBy(() -> metadata(nodes, all.subList(0, 1)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("metadata recover --from-cache");
+        new MetadataRecovery(
+                        config(nodes),
+                        all.subList(0, 1),
+                        new byte[16],
+                        node -> clients.at(node.uri()))
+                .recover(cached, Deadline.after(TIMEOUT));
         RaftMetadataAuthority after = metadata(nodes, all.subList(0, 1));
-        assertThat(after.propose(new Command.CreateDatabase("new"), Deadline.after(TIMEOUT)).image().databases()).contains("kept", "new");
+        assertThat(
+                        after.propose(new Command.CreateDatabase("new"), Deadline.after(TIMEOUT))
+                                .image()
+                                .databases())
+                .contains("kept", "new");
     }
 
     @Test
     void invalidOwnerListChangesNothing() throws Exception {
         ShardNodes nodes = nodes(3);
         List<NodeAddress> all = nodes.addresses();
-        OwnerController controller = controller(metadata(nodes, all.subList(0, 1)), nodes, () -> Optional.of(LeaseEpoch.NONE));
-        assertInvalid(() -> controller.change(all.subList(0, 2), Deadline.after(TIMEOUT)), "two metadata owners");
+        OwnerController controller =
+                controller(
+                        metadata(nodes, all.subList(0, 1)),
+                        nodes,
+                        () -> Optional.of(LeaseEpoch.NONE));
+        assertInvalid(
+                () -> controller.change(all.subList(0, 2), Deadline.after(TIMEOUT)),
+                "two metadata owners");
         assertInvalid(() -> controller.change(List.of(), Deadline.after(TIMEOUT)), "at least one");
-        assertInvalid(() -> controller.change(List.of(all.get(0), all.get(0), all.get(1)), Deadline.after(TIMEOUT)), "named twice");
-        assertInvalid(() -> controller.change(List.of(UNKNOWN_NODE), Deadline.after(TIMEOUT)), UNKNOWN_NODE.uri() + " is no node of this cluster");
+        assertInvalid(
+                () ->
+                        controller.change(
+                                List.of(all.get(0), all.get(0), all.get(1)),
+                                Deadline.after(TIMEOUT)),
+                "named twice");
+        assertInvalid(
+                () -> controller.change(List.of(UNKNOWN_NODE), Deadline.after(TIMEOUT)),
+                UNKNOWN_NODE.uri() + " is no node of this cluster");
         nodes.stop(2);
-        assertInvalid(() -> controller.change(all, Deadline.after(TIMEOUT)), all.get(2).uri() + " does not answer");
+        assertInvalid(
+                () -> controller.change(all, Deadline.after(TIMEOUT)),
+                all.get(2).uri() + " does not answer");
         await().atMost(TIMEOUT).until(() -> controller.status().owners().size() == 1);
         assertThat(uris(controller.status())).containsExactly(all.getFirst().uri());
-        OwnerController standby = controller(metadata(nodes, all.subList(0, 1), "standby"), nodes, Optional::empty);
-        assertThatThrownBy(() -> standby.change(all.subList(0, 1), Deadline.after(TIMEOUT))).isInstanceOf(LynseException.class).hasMessageContaining("no active coordinator leader");
+        OwnerController standby =
+                controller(metadata(nodes, all.subList(0, 1), "standby"), nodes, Optional::empty);
+        assertThatThrownBy(() -> standby.change(all.subList(0, 1), Deadline.after(TIMEOUT)))
+                .isInstanceOf(LynseException.class)
+                .hasMessageContaining("no active coordinator leader");
     }
 
     @Test
     void wipedSoleOwnerIsReportedAndNotReplaced() throws Exception {
         ShardNodes nodes = nodes(2);
-        OwnerController controller = controller(metadata(nodes, nodes.addresses().subList(0, 1)), nodes, () -> Optional.of(LeaseEpoch.NONE));
+        OwnerController controller =
+                controller(
+                        metadata(nodes, nodes.addresses().subList(0, 1)),
+                        nodes,
+                        () -> Optional.of(LeaseEpoch.NONE));
         await().atMost(TIMEOUT).until(() -> controller.status().owners().size() == 1);
         nodes.stop(0);
         nodes.wipe(0);
         nodes.start(0);
-        await().atMost(TIMEOUT).until(() -> controller.status().problems().toString().contains("metadata recover --from-cache"));
-        assertThat(clients.at(nodes.addresses().getFirst().uri()).owner().describe(Deadline.after(TIMEOUT)).group()).isNull();
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                controller
+                                        .status()
+                                        .problems()
+                                        .toString()
+                                        .contains("metadata recover --from-cache"));
+        assertThat(
+                        clients.at(nodes.addresses().getFirst().uri())
+                                .owner()
+                                .describe(Deadline.after(TIMEOUT))
+                                .group())
+                .isNull();
     }
 
     @Test
@@ -152,32 +232,58 @@ class OwnerKeeperIT {
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
         OwnerController paused = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         var other = new LeaseImage.Holder("other", "1");
-        metadata.propose(new Command.AcquireLease(other, LeaseEpoch.NONE, 0), Deadline.after(TIMEOUT));
-        assertThatThrownBy(() -> paused.change(all, Deadline.after(TIMEOUT))).isInstanceOfSatisfying(LynseException.class,
-                rejected -> assertThat(rejected.error()).isInstanceOf(LynseError.Conflict.class));
+        metadata.propose(
+                new Command.AcquireLease(other, LeaseEpoch.NONE, 0), Deadline.after(TIMEOUT));
+        assertThatThrownBy(() -> paused.change(all, Deadline.after(TIMEOUT)))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        rejected ->
+                                assertThat(rejected.error())
+                                        .isInstanceOf(LynseError.Conflict.class));
         assertThat(uris(paused.status())).containsExactly(all.getFirst().uri());
-        OwnerController leader = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE.next()));
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> leader.change(all, Deadline.after(TIMEOUT)).owners().size() == 3);
+        OwnerController leader =
+                controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE.next()));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> leader.change(all, Deadline.after(TIMEOUT)).owners().size() == 3);
     }
 
-    /** Retries if a node stalls briefly. A retry continues from the steps that have already completed. */
+    /**
+     * Retries if a node stalls briefly. A retry continues from the steps that have already
+     * completed.
+     */
     private static OwnersStatus changeOwners(OwnerController controller, List<NodeAddress> owners) {
-        return await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(LynseException.class)
-                .until(() -> controller.change(owners, Deadline.after(TIMEOUT)), now -> now.owners().size() == owners.size());
+        return await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(LynseException.class)
+                .until(
+                        () -> controller.change(owners, Deadline.after(TIMEOUT)),
+                        now -> now.owners().size() == owners.size());
     }
 
     /** Creates a database, retrying during Raft elections. Checks the first successful response. */
     static Set<String> createDatabase(RaftMetadataAuthority metadata, String database) {
-        Set<String> databases = await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(LynseException.class)
-                .until(() -> metadata.propose(new Command.CreateDatabase(database), Deadline.after(TIMEOUT)).image().databases(), _ -> true);
+        Set<String> databases =
+                await().atMost(TIMEOUT)
+                        .ignoreExceptionsInstanceOf(LynseException.class)
+                        .until(
+                                () ->
+                                        metadata.propose(
+                                                        new Command.CreateDatabase(database),
+                                                        Deadline.after(TIMEOUT))
+                                                .image()
+                                                .databases(),
+                                _ -> true);
         assertThat(databases).contains(database);
         return databases;
     }
 
     /** Returns the confirmed databases, retrying during Raft elections. */
     static Set<String> confirmedDatabases(RaftMetadataAuthority metadata) {
-        return await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(LynseException.class)
-                .until(() -> metadata.confirmedImage(Deadline.after(TIMEOUT)).databases(), _ -> true);
+        return await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(LynseException.class)
+                .until(
+                        () -> metadata.confirmedImage(Deadline.after(TIMEOUT)).databases(),
+                        _ -> true);
     }
 
     private static List<String> uris(OwnersStatus status) {
@@ -185,11 +291,17 @@ class OwnerKeeperIT {
     }
 
     private static void assertInvalid(ThrowingCallable work, String text) {
-        assertThatThrownBy(work).isInstanceOfSatisfying(LynseException.class, rejected -> assertThat(rejected.error()).isInstanceOfSatisfying(
-                LynseError.InvalidArgument.class, invalid -> {
-                    assertThat(invalid.field()).isEqualTo("owners");
-                    assertThat(invalid.reason()).contains(text);
-                }));
+        assertThatThrownBy(work)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        rejected ->
+                                assertThat(rejected.error())
+                                        .isInstanceOfSatisfying(
+                                                LynseError.InvalidArgument.class,
+                                                invalid -> {
+                                                    assertThat(invalid.field()).isEqualTo("owners");
+                                                    assertThat(invalid.reason()).contains(text);
+                                                }));
     }
 
     private ShardNodes nodes(int count) {
@@ -202,12 +314,19 @@ class OwnerKeeperIT {
         return metadata(nodes, owners, "coordinator");
     }
 
-    private RaftMetadataAuthority metadata(ShardNodes nodes, List<NodeAddress> owners, String name) {
+    private RaftMetadataAuthority metadata(
+            ShardNodes nodes, List<NodeAddress> owners, String name) {
         var proposer = new byte[16];
         proposer[0] = (byte) closeables.size();
         StateFile cache = StateFile.open(directory.resolve(name + ".json"));
         try {
-            RaftMetadataAuthority authority = new OwnerDiscovery(config(nodes), owners, proposer, node -> clients.at(node.uri()).owner()).connect(cache, Deadline.after(TIMEOUT));
+            RaftMetadataAuthority authority =
+                    new OwnerDiscovery(
+                                    config(nodes),
+                                    owners,
+                                    proposer,
+                                    node -> clients.at(node.uri()).owner())
+                            .connect(cache, Deadline.after(TIMEOUT));
             closeables.add(authority);
             return authority;
         } catch (RuntimeException rejected) {
@@ -218,12 +337,37 @@ class OwnerKeeperIT {
 
     private static ClusterConfig config(ShardNodes nodes) {
         var groups = new ArrayList<ClusterConfig.Group>();
-        for (NodeAddress address : nodes.addresses()) groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
-        return new ClusterConfig(8, Durability.DEFAULT, groups, List.of(), List.of(), null, null, null, null, null, null, null, null);
+        for (NodeAddress address : nodes.addresses()) {
+            groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
+        }
+        return new ClusterConfig(
+                8,
+                Durability.DEFAULT,
+                groups,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
-    private OwnerController controller(RaftMetadataAuthority metadata, ShardNodes nodes, Supplier<Optional<LeaseEpoch>> leaseEpoch) {
-        var controller = new OwnerController(metadata::image, nodes.addresses(), List.of(), node -> clients.at(node.uri()).owner(), leaseEpoch, Duration.ofMillis(200));
+    private OwnerController controller(
+            RaftMetadataAuthority metadata,
+            ShardNodes nodes,
+            Supplier<Optional<LeaseEpoch>> leaseEpoch) {
+        var controller =
+                new OwnerController(
+                        metadata::image,
+                        nodes.addresses(),
+                        List.of(),
+                        node -> clients.at(node.uri()).owner(),
+                        leaseEpoch,
+                        Duration.ofMillis(200));
         controller.start();
         closeables.add(controller);
         return controller;

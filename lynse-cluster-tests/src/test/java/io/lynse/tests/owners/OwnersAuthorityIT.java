@@ -26,6 +26,12 @@ import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +44,6 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.util.FileSystemUtils;
 
 /** Tests the coordinators' access to the cluster metadata, which real shard nodes store. */
 class OwnersAuthorityIT {
@@ -62,46 +64,93 @@ class OwnersAuthorityIT {
     void twoCoordinatorsThatStartAtOnceFormOneCluster() throws Exception {
         ShardNodes nodes = nodes(3);
         var authorities = new CopyOnWriteArrayList<RaftMetadataAuthority>();
-        var threads = List.of(Thread.ofVirtual().unstarted(() -> authorities.add(coordinator("a", nodes))), Thread.ofVirtual().unstarted(() -> authorities.add(coordinator("b", nodes))));
+        var threads =
+                List.of(
+                        Thread.ofVirtual()
+                                .unstarted(() -> authorities.add(coordinator("a", nodes))),
+                        Thread.ofVirtual()
+                                .unstarted(() -> authorities.add(coordinator("b", nodes))));
         threads.forEach(Thread::start);
         for (Thread thread : threads) thread.join();
-        assertThat(authorities).hasSize(2).extracting(authority -> authority.image().clusterId()).containsOnly(authorities.getFirst().image().clusterId());
+        assertThat(authorities)
+                .hasSize(2)
+                .extracting(authority -> authority.image().clusterId())
+                .containsOnly(authorities.getFirst().image().clusterId());
         OwnerKeeperIT.createDatabase(authorities.getFirst(), "db");
         assertThat(OwnerKeeperIT.confirmedDatabases(authorities.getLast())).contains("db");
-        await().atMost(TIMEOUT).until(() -> authorities.getLast().awaitNewer(authorities.getLast().image(), Deadline.after(Duration.ofMillis(10))).databases().contains("db"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                authorities
+                                        .getLast()
+                                        .awaitNewer(
+                                                authorities.getLast().image(),
+                                                Deadline.after(Duration.ofMillis(10)))
+                                        .databases()
+                                        .contains("db"));
     }
 
-    /** Simulates a coordinator that crashed after it had asked only one owner to join the new Raft group. */
+    /**
+     * Simulates a coordinator that crashed after it had asked only one owner to join the new Raft
+     * group.
+     */
     @Test
     void completesPartlyFormedRaftGroup() throws Exception {
         ShardNodes nodes = nodes(3);
         var owners = new ArrayList<OwnerState.Owner>();
-        for (NodeAddress node : nodes.addresses()) owners.add(new OwnerState.Owner(clients.at(node.uri()).owner().describe(deadline()).node(), node.grpcAddress()));
+        for (NodeAddress node : nodes.addresses()) {
+            owners.add(
+                    new OwnerState.Owner(
+                            clients.at(node.uri()).owner().describe(deadline()).node(),
+                            node.grpcAddress()));
+        }
         var group = new UUID(4, 2);
         clients.at(nodes.addresses().get(1).uri()).owner().join(group, owners, deadline());
         OwnerKeeperIT.createDatabase(coordinator("a", nodes), "db");
         for (NodeAddress node : nodes.addresses()) {
-            await().atMost(TIMEOUT).untilAsserted(() -> {
-                OwnerState state = clients.at(node.uri()).owner().describe(deadline());
-                assertThat(state.group()).isEqualTo(group);
-                assertThat(state.owners()).containsExactlyInAnyOrderElementsOf(owners);
-            });
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> {
+                                OwnerState state =
+                                        clients.at(node.uri()).owner().describe(deadline());
+                                assertThat(state.group()).isEqualTo(group);
+                                assertThat(state.owners())
+                                        .containsExactlyInAnyOrderElementsOf(owners);
+                            });
         }
     }
 
-    /** Simulates Ctrl-C in the first second of a new cluster. Raft keeps a group's membership only in memory until the group has a leader. */
+    /**
+     * Simulates Ctrl-C in the first second of a new cluster. Raft keeps a group's membership only
+     * in memory until the group has a leader.
+     */
     @Test
     void resendsMembershipToOwnerRestartedBeforeFirstElection() throws Exception {
         ShardNodes nodes = nodes(2);
         var owners = new ArrayList<OwnerState.Owner>();
-        for (NodeAddress node : nodes.addresses()) owners.add(new OwnerState.Owner(clients.at(node.uri()).owner().describe(deadline()).node(), node.grpcAddress()));
-        String ids = owners.stream().map(owner -> owner.node().value()).sorted().collect(Collectors.joining(" "));
-        var group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8)); // the group id that a coordinator would derive
+        for (NodeAddress node : nodes.addresses()) {
+            owners.add(
+                    new OwnerState.Owner(
+                            clients.at(node.uri()).owner().describe(deadline()).node(),
+                            node.grpcAddress()));
+        }
+        String ids =
+                owners.stream()
+                        .map(owner -> owner.node().value())
+                        .sorted()
+                        .collect(Collectors.joining(" "));
+        // The group id that a coordinator would derive.
+        var group = UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8));
         NodeAddress first = nodes.addresses().getFirst();
-        clients.at(first.uri()).owner().join(group, owners, deadline()); // without a quorum, it never becomes the leader
+        // Without a quorum, it never becomes the leader.
+        clients.at(first.uri()).owner().join(group, owners, deadline());
         nodes.stop(0);
         nodes.start(0);
-        await().atMost(TIMEOUT).until(() -> clients.at(first.uri()).owner().describe(deadline()).role() != RaftRole.NONE);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                clients.at(first.uri()).owner().describe(deadline()).role()
+                                        != RaftRole.NONE);
         assertThat(clients.at(first.uri()).owner().describe(deadline()).owners()).isEmpty();
         OwnerKeeperIT.createDatabase(coordinator("a", nodes), "db");
     }
@@ -115,10 +164,18 @@ class OwnersAuthorityIT {
         } catch (ConfigException noCluster) {
             rejected = String.valueOf(noCluster.getMessage());
         }
-        Troubleshooting.assertDocumented("A coordinator without a cluster file finds no cluster", rejected);
-        for (NodeAddress node : nodes.addresses()) assertThat(clients.at(node.uri()).owner().describe(deadline()).group()).as("no Raft group was formed").isNull();
+        Troubleshooting.assertDocumented(
+                "A coordinator without a cluster file finds no cluster", rejected);
+        for (NodeAddress node : nodes.addresses()) {
+            assertThat(clients.at(node.uri()).owner().describe(deadline()).group())
+                    .as("no Raft group was formed")
+                    .isNull();
+        }
         OwnerKeeperIT.createDatabase(coordinator("b", nodes), "db");
-        assertThat(OwnerKeeperIT.confirmedDatabases(coordinator("a", ClusterConfig.NONE, nodes.addresses()))).contains("db");
+        assertThat(
+                        OwnerKeeperIT.confirmedDatabases(
+                                coordinator("a", ClusterConfig.NONE, nodes.addresses())))
+                .contains("db");
     }
 
     @Test
@@ -130,7 +187,8 @@ class OwnersAuthorityIT {
             OwnerKeeperIT.createDatabase(coordinator, "without " + down);
             nodes.start(down);
         }
-        assertThat(OwnerKeeperIT.confirmedDatabases(coordinator)).contains("without 0", "without 1", "without 2");
+        assertThat(OwnerKeeperIT.confirmedDatabases(coordinator))
+                .contains("without 0", "without 1", "without 2");
     }
 
     @Test
@@ -143,8 +201,18 @@ class OwnersAuthorityIT {
         nodes.stop(1);
         RaftMetadataAuthority after = coordinator("a", nodes);
         assertThat(after.image().databases()).as("served from the cache").contains("db");
-        assertThatThrownBy(() -> after.propose(new Command.CreateDatabase("more"), Deadline.after(Duration.ofSeconds(5)))).isInstanceOfSatisfying(
-                LynseException.class, failed -> assertThat(failed.error().message()).contains(nodes.addresses().get(0).uri(), "owners of the cluster's metadata"));
+        assertThatThrownBy(
+                        () ->
+                                after.propose(
+                                        new Command.CreateDatabase("more"),
+                                        Deadline.after(Duration.ofSeconds(5))))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error().message())
+                                        .contains(
+                                                nodes.addresses().get(0).uri(),
+                                                "owners of the cluster's metadata"));
         nodes.start(0);
         assertThat(OwnerKeeperIT.createDatabase(after, "again")).contains("db", "again");
     }
@@ -158,9 +226,20 @@ class OwnersAuthorityIT {
         nodes.stop(1);
         for (int i = 0; i < 2; i++) {
             Deadline deadline = Deadline.after(TIMEOUT);
-            assertThatThrownBy(() -> coordinator.propose(new Command.CreateDatabase("db"), deadline)).isInstanceOf(LynseException.class);
-            assertThatThrownBy(() -> coordinator.confirmedImage(deadline)).isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error())
-                    .isInstanceOf(LynseError.Unavailable.class).extracting(LynseError::message).asString().contains(nodes.addresses().getFirst().uri(), "majority"));
+            assertThatThrownBy(
+                            () -> coordinator.propose(new Command.CreateDatabase("db"), deadline))
+                    .isInstanceOf(LynseException.class);
+            assertThatThrownBy(() -> coordinator.confirmedImage(deadline))
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            failed ->
+                                    assertThat(failed.error())
+                                            .isInstanceOf(LynseError.Unavailable.class)
+                                            .extracting(LynseError::message)
+                                            .asString()
+                                            .contains(
+                                                    nodes.addresses().getFirst().uri(),
+                                                    "majority"));
             assertThat(deadline.passed()).isFalse();
         }
         nodes.start(0);
@@ -176,8 +255,10 @@ class OwnersAuthorityIT {
         RaftMetadataAuthority other = coordinator("b", others);
         stop(other);
         Files.copy(directory.resolve("a.json"), directory.resolve("wrong.json"));
-        assertThatThrownBy(() -> coordinator("wrong", others)).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("belongs to cluster").hasMessageContaining(others.addresses().getFirst().uri());
+        assertThatThrownBy(() -> coordinator("wrong", others))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("belongs to cluster")
+                .hasMessageContaining(others.addresses().getFirst().uri());
     }
 
     @Test
@@ -202,8 +283,11 @@ class OwnersAuthorityIT {
     void corruptCachePreventsFormingANewCluster() throws Exception {
         ShardNodes nodes = nodes(1);
         Files.writeString(directory.resolve("a.json"), "{\"format\": \"lynsedb-cl");
-        assertThatThrownBy(() -> coordinator("a", nodes)).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("a.json is damaged (line 1").hasMessageContaining("there was a cluster").hasMessageContaining("remove the file");
+        assertThatThrownBy(() -> coordinator("a", nodes))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("a.json is damaged (line 1")
+                .hasMessageContaining("there was a cluster")
+                .hasMessageContaining("remove the file");
         Files.delete(directory.resolve("a.json"));
         assertThat(coordinator("a", nodes).image().databases()).isEmpty();
     }
@@ -213,8 +297,11 @@ class OwnersAuthorityIT {
         ShardNodes nodes = nodes(1);
         RaftMetadataAuthority first = coordinator("a", nodes);
         ShardNodes others = nodes(1);
-        assertThatThrownBy(() -> coordinator("b", others, nodes.addresses())).isInstanceOf(ConfigException.class)
-                .hasMessageContaining(first.image().clusterId()).hasMessageContaining(nodes.addresses().getFirst().uri()).hasMessageContaining("owners of its own");
+        assertThatThrownBy(() -> coordinator("b", others, nodes.addresses()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(first.image().clusterId())
+                .hasMessageContaining(nodes.addresses().getFirst().uri())
+                .hasMessageContaining("owners of its own");
         assertThat(directory.resolve("b.json")).doesNotExist();
     }
 
@@ -228,10 +315,15 @@ class OwnersAuthorityIT {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
         }
         nodes.start(0);
-        assertThatThrownBy(() -> coordinator("a", nodes)).isInstanceOf(ConfigException.class).hasMessageContaining("metadata recover --from-cache");
+        assertThatThrownBy(() -> coordinator("a", nodes))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("metadata recover --from-cache");
     }
 
-    /** The coordinator's cache is also lost. The only trace of the cluster is the other node's membership. */
+    /**
+     * The coordinator's cache is also lost. The only trace of the cluster is the other node's
+     * membership.
+     */
     @Test
     void formsNoClusterFromMembersOfALostCluster() throws Exception {
         ShardNodes nodes = nodes(2);
@@ -240,14 +332,26 @@ class OwnersAuthorityIT {
         ClusterImage image = first.image();
         stop(first);
         NodeAddress member = nodes.addresses().getLast();
-        clients.at(member.uri()).probe(new GroupAssignment(image, Objects.requireNonNull(image.groups().get(new ShardGroupId("sg1"))), "", List.of()), deadline());
+        clients.at(member.uri())
+                .probe(
+                        new GroupAssignment(
+                                image,
+                                Objects.requireNonNull(image.groups().get(new ShardGroupId("sg1"))),
+                                "",
+                                List.of()),
+                        deadline());
         for (int node = 0; node < 2; node++) nodes.stop(node);
         nodes.wipe(0);
         Files.delete(directory.resolve("a.json"));
         for (int node = 0; node < 2; node++) nodes.start(node);
-        assertThatThrownBy(() -> coordinator("a", nodes, owner)).isInstanceOf(ConfigException.class).hasMessageContaining(image.clusterId())
-                .hasMessageContaining("[" + member.uri() + "]").hasMessageContaining("metadata recover --from-cache");
-        assertThat(clients.at(owner.getFirst().uri()).owner().describe(deadline()).group()).as("no Raft group was formed").isNull();
+        assertThatThrownBy(() -> coordinator("a", nodes, owner))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(image.clusterId())
+                .hasMessageContaining("[" + member.uri() + "]")
+                .hasMessageContaining("metadata recover --from-cache");
+        assertThat(clients.at(owner.getFirst().uri()).owner().describe(deadline()).group())
+                .as("no Raft group was formed")
+                .isNull();
     }
 
     @Test
@@ -260,16 +364,27 @@ class OwnersAuthorityIT {
         closeables.remove(before);
         before.close();
         ClusterImage cached = before.image();
-        var recovery = new MetadataRecovery(config(nodes), nodes.addresses(), proposer(), node -> clients.at(node.uri()));
-        assertThatThrownBy(() -> recovery.recover(cached, deadline())).isInstanceOf(ConfigException.class).hasMessageContaining("still keeps metadata");
+        var recovery =
+                new MetadataRecovery(
+                        config(nodes),
+                        nodes.addresses(),
+                        proposer(),
+                        node -> clients.at(node.uri()));
+        assertThatThrownBy(() -> recovery.recover(cached, deadline()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("still keeps metadata");
         for (int node = 0; node < 3; node++) nodes.stop(node);
         for (int node = 0; node < 3; node++) nodes.wipe(node);
         nodes.start(0);
         nodes.start(1);
-        assertThatThrownBy(() -> recovery.recover(cached, deadline())).isInstanceOf(ConfigException.class).hasMessageContaining("was not heard");
+        assertThatThrownBy(() -> recovery.recover(cached, deadline()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("was not heard");
         nodes.start(2);
         recovery.recover(cached, Deadline.after(TIMEOUT));
-        assertThatThrownBy(() -> recovery.recover(cached, deadline())).isInstanceOf(ConfigException.class).hasMessageContaining("there already");
+        assertThatThrownBy(() -> recovery.recover(cached, deadline()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("there already");
         RaftMetadataAuthority after = coordinator("a", nodes);
         assertThat(OwnerKeeperIT.createDatabase(after, "new")).contains("kept", "new");
         assertThat(after.image().clusterId()).isEqualTo(cached.clusterId());
@@ -287,16 +402,28 @@ class OwnersAuthorityIT {
             nodes.wipe(node);
             nodes.start(node);
         }
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(() -> coordinator.confirmedImage(deadline())).hasMessageContaining(MetadataRecovery.COMMAND));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThatThrownBy(() -> coordinator.confirmedImage(deadline()))
+                                        .hasMessageContaining(MetadataRecovery.COMMAND));
         stop(coordinator);
-        var recovery = new MetadataRecovery(config(nodes), nodes.addresses(), proposer(), node -> clients.at(node.uri()));
-        assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline())).isInstanceOf(ConfigException.class)
-                .hasMessageContaining(nodes.addresses().getFirst() + " still keeps metadata").hasMessageContaining("move the folder metadata");
+        var recovery =
+                new MetadataRecovery(
+                        config(nodes),
+                        nodes.addresses(),
+                        proposer(),
+                        node -> clients.at(node.uri()));
+        assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(nodes.addresses().getFirst() + " still keeps metadata")
+                .hasMessageContaining("move the folder metadata");
         nodes.stop(0);
         FileSystemUtils.deleteRecursively(nodes.metadataDirectory(0));
         nodes.start(0);
         recovery.recover(coordinator.image(), Deadline.after(TIMEOUT));
-        assertThat(OwnerKeeperIT.createDatabase(coordinator("a", nodes), "new")).contains("kept", "new");
+        assertThat(OwnerKeeperIT.createDatabase(coordinator("a", nodes), "new"))
+                .contains("kept", "new");
     }
 
     /** The owner's disk is restored from a backup, and the coordinator has seen later changes. */
@@ -314,18 +441,35 @@ class OwnersAuthorityIT {
         FileSystemUtils.copyRecursively(backup, nodes.metadataDirectory(0));
         nodes.start(0);
         await().atMost(TIMEOUT).until(() -> coordinator.quorumHealth().rollback() != null);
-        assertThat(coordinator.image().databases()).as("the newer image is still served").contains("later");
+        assertThat(coordinator.image().databases())
+                .as("the newer image is still served")
+                .contains("later");
         stop(coordinator);
-        assertThatThrownBy(() -> coordinator("a", nodes)).isInstanceOf(ConfigException.class).hasMessageContaining("put back to an older state")
-                .hasMessageContaining(directory.resolve("a.json").toString()).hasMessageContaining(MetadataRecovery.COMMAND);
+        assertThatThrownBy(() -> coordinator("a", nodes))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("put back to an older state")
+                .hasMessageContaining(directory.resolve("a.json").toString())
+                .hasMessageContaining(MetadataRecovery.COMMAND);
 
-        var recovery = new MetadataRecovery(config(nodes), nodes.addresses(), proposer(), node -> clients.at(node.uri()));
-        assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline())).isInstanceOf(ConfigException.class).hasMessageContaining("move the folder metadata");
+        var recovery =
+                new MetadataRecovery(
+                        config(nodes),
+                        nodes.addresses(),
+                        proposer(),
+                        node -> clients.at(node.uri()));
+        assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("move the folder metadata");
         nodes.stop(0);
         FileSystemUtils.deleteRecursively(nodes.metadataDirectory(0));
         nodes.start(0);
         recovery.recover(coordinator.image(), Deadline.after(TIMEOUT));
-        assertThat(coordinator("a", nodes).propose(new Command.CreateDatabase("new"), Deadline.after(TIMEOUT)).image().databases()).contains("later", "new");
+        assertThat(
+                        coordinator("a", nodes)
+                                .propose(new Command.CreateDatabase("new"), Deadline.after(TIMEOUT))
+                                .image()
+                                .databases())
+                .contains("later", "new");
     }
 
     @Test
@@ -340,8 +484,16 @@ class OwnersAuthorityIT {
     @Test
     void rejectedProposalThrowsItsError() throws Exception {
         RaftMetadataAuthority coordinator = coordinator("a", nodes(1));
-        assertThatThrownBy(() -> coordinator.propose(new Command.FixDimension(new CollectionId(7), 4), deadline()))
-                .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isEqualTo(new LynseError.NotFound("collection", "7")));
+        assertThatThrownBy(
+                        () ->
+                                coordinator.propose(
+                                        new Command.FixDimension(new CollectionId(7), 4),
+                                        deadline()))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error())
+                                        .isEqualTo(new LynseError.NotFound("collection", "7")));
     }
 
     private static Deadline deadline() {
@@ -349,15 +501,37 @@ class OwnersAuthorityIT {
     }
 
     private ShardNodes nodes(int count) {
-        var nodes = ShardNodes.withoutHttp(directory.resolve("nodes" + closeables.stream().filter(ShardNodes.class::isInstance).count()), count);
+        var nodes =
+                ShardNodes.withoutHttp(
+                        directory.resolve(
+                                "nodes"
+                                        + closeables.stream()
+                                                .filter(ShardNodes.class::isInstance)
+                                                .count()),
+                        count);
         closeables.add(nodes);
         return nodes;
     }
 
     private static ClusterConfig config(ShardNodes nodes) {
         var groups = new ArrayList<ClusterConfig.Group>();
-        for (NodeAddress address : nodes.addresses()) groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
-        return new ClusterConfig(8, Durability.DEFAULT, groups, List.of(), List.of(), null, null, null, null, null, null, null, null);
+        for (NodeAddress address : nodes.addresses()) {
+            groups.add(new ClusterConfig.Group("sg" + groups.size(), address, 1, List.of()));
+        }
+        return new ClusterConfig(
+                8,
+                Durability.DEFAULT,
+                groups,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
     private static byte[] proposer() {
@@ -375,12 +549,19 @@ class OwnersAuthorityIT {
         return coordinator(name, nodes, nodes.addresses());
     }
 
-    private RaftMetadataAuthority coordinator(String name, ShardNodes nodes, List<NodeAddress> configuredOwners) {
+    private RaftMetadataAuthority coordinator(
+            String name, ShardNodes nodes, List<NodeAddress> configuredOwners) {
         return coordinator(name, config(nodes), configuredOwners);
     }
 
-    private RaftMetadataAuthority coordinator(String name, ClusterConfig config, List<NodeAddress> configuredOwners) {
-        var owners = new OwnerDiscovery(config, configuredOwners, proposer(), node -> clients.at(node.uri()).owner());
+    private RaftMetadataAuthority coordinator(
+            String name, ClusterConfig config, List<NodeAddress> configuredOwners) {
+        var owners =
+                new OwnerDiscovery(
+                        config,
+                        configuredOwners,
+                        proposer(),
+                        node -> clients.at(node.uri()).owner());
         StateFile cache = StateFile.open(directory.resolve(name + ".json"));
         try {
             RaftMetadataAuthority authority = owners.connect(cache, Deadline.after(TIMEOUT));

@@ -26,6 +26,14 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,15 +43,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.util.FileSystemUtils;
 
 /** Tests replacing a failed primary with its replica. A second group stores the metadata. */
-@SuppressWarnings("NullAway.Init") // each test starts the coordinator after it has prepared the nodes
+@SuppressWarnings(
+        "NullAway.Init") // each test starts the coordinator after it has prepared the nodes
 class ReplacedPrimaryIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -63,13 +66,38 @@ class ReplacedPrimaryIT {
     private void startCoordinator() {
         var owner = nodes.addresses().get(2);
         var replica = new ClusterConfig.Replica(nodes.addresses().get(1), ReplicaState.STALE);
-        var config = new ClusterConfig(64, Durability.DEFAULT, List.of(
-                new ClusterConfig.Group("sg0", nodes.addresses().getFirst(), 1, List.of(replica)), new ClusterConfig.Group("sg1", owner, 1, List.of())), List.of("db"), List.of(), null, null, null, null,
-                null, null, null, null);
-        var settings = new CoordinatorSettings(
-                config, directory.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(owner), Duration.ofSeconds(120));
-        coordinator = Server.coordinator(
-                settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50));
+        var config =
+                new ClusterConfig(
+                        64,
+                        Durability.DEFAULT,
+                        List.of(
+                                new ClusterConfig.Group(
+                                        "sg0", nodes.addresses().getFirst(), 1, List.of(replica)),
+                                new ClusterConfig.Group("sg1", owner, 1, List.of())),
+                        List.of("db"),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null);
+        var settings =
+                new CoordinatorSettings(
+                        config,
+                        directory.resolve("cache.json"),
+                        ApiKeys.NONE,
+                        "c",
+                        "http://127.0.0.1:1",
+                        Duration.ofSeconds(5),
+                        List.of(owner),
+                        Duration.ofSeconds(120));
+        coordinator =
+                Server.coordinator(
+                        settings,
+                        Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50));
         api = coordinator.api().withTimeout(Duration.ofSeconds(90));
     }
 
@@ -94,14 +122,18 @@ class ReplacedPrimaryIT {
         nodes.stop(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
-        assertThat(promotions(PromotionCause.STOPPED)).as("primaries that handed over").isPositive();
+        assertThat(promotions(PromotionCause.STOPPED))
+                .as("primaries that handed over")
+                .isPositive();
     }
 
     @Test
     void aPrimaryWhoseDiskIsFullHandsOver() throws Exception {
         String unreachable = 2 * Files.getFileStore(directory).getUsableSpace() + "B";
         nodes.stop(0);
-        nodes.start(0, Map.of("lynse.disk-soft-free", unreachable, "lynse.disk-hard-free", unreachable));
+        nodes.start(
+                0,
+                Map.of("lynse.disk-soft-free", unreachable, "lynse.disk-hard-free", unreachable));
         startCoordinator();
         create("docs");
         upsert("docs", 0);
@@ -109,7 +141,10 @@ class ReplacedPrimaryIT {
         assertThat(promotions(PromotionCause.DISK_FULL)).isOne();
     }
 
-    /** Simulates mounting the wrong volume. The node responds to every probe, but the in-sync replica must still be promoted. */
+    /**
+     * Simulates mounting the wrong volume. The node responds to every probe, but the in-sync
+     * replica must still be promoted.
+     */
     @Test
     void replacesPrimaryThatHasAnotherClustersDisk() throws Exception {
         startCoordinator();
@@ -124,7 +159,12 @@ class ReplacedPrimaryIT {
         startCoordinator();
         upsert("docs", 1000);
         assertThat(count("docs")).isEqualTo(2 * ROWS);
-        assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/nodes").valueStream().map(node -> node.path("state").asString()))
+        assertThat(
+                        api.get("/cluster_info?tables=false")
+                                .params()
+                                .at("/shard_groups/0/nodes")
+                                .valueStream()
+                                .map(node -> node.path("state").asString()))
                 .containsExactlyInAnyOrder("healthy", "other_cluster");
     }
 
@@ -152,8 +192,15 @@ class ReplacedPrimaryIT {
         nodes.start(0);
         startCoordinator();
 
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(api.get("/cluster_info?tables=false").params().at("/shard_groups/0/reason").asString())
-                .contains("was restarted", "force-promote"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                api.get("/cluster_info?tables=false")
+                                                        .params()
+                                                        .at("/shard_groups/0/reason")
+                                                        .asString())
+                                        .contains("was restarted", "force-promote"));
         nodes.start(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);
@@ -161,11 +208,22 @@ class ReplacedPrimaryIT {
     }
 
     private static void joinAnotherCluster(String uri) {
-        var group = new ShardGroupImage(GROUP, new MemberImage(uri, null), new Epoch(5), 1, List.of());
-        var assignment = new GroupAssignment(ClusterImage.initial("another", 64, Durability.DEFAULT, List.of(group)), group, "http://127.0.0.1:2", List.of());
+        var group =
+                new ShardGroupImage(GROUP, new MemberImage(uri, null), new Epoch(5), 1, List.of());
+        var assignment =
+                new GroupAssignment(
+                        ClusterImage.initial("another", 64, Durability.DEFAULT, List.of(group)),
+                        group,
+                        "http://127.0.0.1:2",
+                        List.of());
         try (var shards = ShardClients.overNetwork(null, Tls.NONE)) {
-            await().atMost(TIMEOUT).until(() -> shards.at(uri).probe(assignment, Deadline.after(TIMEOUT)) instanceof ProbeOutcome.Responded(NodeReport report)
-                    && report.clusterId().equals("another"));
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    shards.at(uri).probe(assignment, Deadline.after(TIMEOUT))
+                                                    instanceof
+                                                    ProbeOutcome.Responded(NodeReport report)
+                                            && report.clusterId().equals("another"));
         }
     }
 
@@ -175,16 +233,36 @@ class ReplacedPrimaryIT {
 
     private void awaitInSyncReplica(int node) {
         String uri = nodes.addresses().get(node).uri();
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            for (ReplicaImage replica : coordinator.context().getBean(MetadataAuthority.class).image().group(GROUP).replicas()) {
-                if (replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE) return true;
-            }
-            return false;
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            for (ReplicaImage replica :
+                                    coordinator
+                                            .context()
+                                            .getBean(MetadataAuthority.class)
+                                            .image()
+                                            .group(GROUP)
+                                            .replicas()) {
+                                if (replica.member().uri().equals(uri)
+                                        && replica.state() == ReplicaState.ACTIVE) {
+                                    return true;
+                                }
+                            }
+                            return false;
+                        });
     }
 
     private void create(String collection) {
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> api.post("/required_collection", with(collectionBody(collection), "dim", 2)).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () ->
+                                api.post(
+                                                        "/required_collection",
+                                                        with(collectionBody(collection), "dim", 2))
+                                                .status()
+                                        == 200);
     }
 
     private void upsert(String collection, int firstId) {
@@ -192,12 +270,25 @@ class ReplacedPrimaryIT {
     }
 
     private boolean tryUpsert(String collection, int firstId) throws IOException {
-        var body = with(collectionBody(collection), "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList());
-        return api.post("/upsert", with(body, "vectors", Collections.nCopies(ROWS, List.of(1.0, 2.0)))).status() == 200;
+        var body =
+                with(
+                        collectionBody(collection),
+                        "ids",
+                        IntStream.range(firstId, firstId + ROWS).boxed().toList());
+        return api.post(
+                                "/upsert",
+                                with(body, "vectors", Collections.nCopies(ROWS, List.of(1.0, 2.0))))
+                        .status()
+                == 200;
     }
 
     private long count(String collection) throws IOException {
-        return api.post("/collection_shape", collectionBody(collection)).orFail("shape").params().path("shape").path(0).asLong();
+        return api.post("/collection_shape", collectionBody(collection))
+                .orFail("shape")
+                .params()
+                .path("shape")
+                .path(0)
+                .asLong();
     }
 
     private static Map<String, Object> collectionBody(String collection) {

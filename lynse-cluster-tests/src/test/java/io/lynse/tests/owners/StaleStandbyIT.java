@@ -13,6 +13,13 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +28,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Two coordinators and two groups. A collection is dropped and re-created through the leader while the standby's image is stale. */
+/**
+ * Two coordinators and two groups. A collection is dropped and re-created through the leader while
+ * the standby's image is stale.
+ */
 class StaleStandbyIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -44,27 +49,55 @@ class StaleStandbyIT {
     void start() throws Exception {
         nodes = new ShardNodes(directory.resolve("nodes"), 2);
         var groups = nodes.addresses().stream().map(node -> Map.of("primary", node.uri())).toList();
-        var cluster = ClusterConfigFile.parse(directory.resolve("cluster.json"), Api.JSON.writeValueAsString(Map.of("bucket_count", 64, "shard_groups", groups)));
+        var cluster =
+                ClusterConfigFile.parse(
+                        directory.resolve("cluster.json"),
+                        Api.JSON.writeValueAsString(
+                                Map.of("bucket_count", 64, "shard_groups", groups)));
         List<Integer> ports = FreePorts.find(2);
         leader = coordinator("c1", ports.getFirst(), cluster);
-        await().atMost(TIMEOUT).until(() -> leader.post("/create_database", Map.of("database_name", "db")).status() == 200);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                leader.post("/create_database", Map.of("database_name", "db"))
+                                                .status()
+                                        == 200);
         standby = coordinator("c2", ports.getLast(), cluster);
         create(2);
         assertThat(write(standby, 0, 2).status()).isEqualTo(200);
     }
 
     private Api coordinator(String id, int port, ClusterConfig cluster) {
-        var settings = new CoordinatorSettings(
-                cluster, directory.resolve(id + ".json"), ApiKeys.NONE, id, "http://127.0.0.1:" + port, Duration.ofSeconds(60), cluster.inferredOwners(), TIMEOUT);
-        Map<String, ?> properties = Map.of("server.port", port, "server.address", "127.0.0.1", "lynse.health.interval", "500ms");
-        coordinators.add(Server.coordinator(settings, properties, new BeanPostProcessor() {
-            @Override
-            public Object postProcessAfterInitialization(Object bean, String name) {
-                if (!(bean instanceof MetadataAuthority authority)) return bean;
-                authorities.add(new SuspendableAuthority(authority));
-                return authorities.getLast();
-            }
-        }));
+        var settings =
+                new CoordinatorSettings(
+                        cluster,
+                        directory.resolve(id + ".json"),
+                        ApiKeys.NONE,
+                        id,
+                        "http://127.0.0.1:" + port,
+                        Duration.ofSeconds(60),
+                        cluster.inferredOwners(),
+                        TIMEOUT);
+        Map<String, ?> properties =
+                Map.of(
+                        "server.port",
+                        port,
+                        "server.address",
+                        "127.0.0.1",
+                        "lynse.health.interval",
+                        "500ms");
+        coordinators.add(
+                Server.coordinator(
+                        settings,
+                        properties,
+                        new BeanPostProcessor() {
+                            @Override
+                            public Object postProcessAfterInitialization(Object bean, String name) {
+                                if (!(bean instanceof MetadataAuthority authority)) return bean;
+                                authorities.add(new SuspendableAuthority(authority));
+                                return authorities.getLast();
+                            }
+                        }));
         return Api.at(port);
     }
 
@@ -102,12 +135,22 @@ class StaleStandbyIT {
     }
 
     private void create(int dimension) {
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> leader.post("/required_collection", with("dim", dimension)).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () ->
+                                leader.post("/required_collection", with("dim", dimension)).status()
+                                        == 200);
     }
 
     private static ApiResponse write(Api api, int firstId, int dimension) {
-        return api.postWithRetry("/upsert", with(
-                "ids", IntStream.range(firstId, firstId + ROWS).boxed().toList(), "vectors", Collections.nCopies(ROWS, Collections.nCopies(dimension, 1.0))));
+        return api.postWithRetry(
+                "/upsert",
+                with(
+                        "ids",
+                        IntStream.range(firstId, firstId + ROWS).boxed().toList(),
+                        "vectors",
+                        Collections.nCopies(ROWS, Collections.nCopies(dimension, 1.0))));
     }
 
     private long count() throws Exception {
@@ -119,7 +162,9 @@ class StaleStandbyIT {
     }
 
     private static Map<String, Object> with(Object... more) {
-        var all = new HashMap<String, Object>(Map.of("database_name", "db", "collection_name", "docs"));
+        var all =
+                new HashMap<String, Object>(
+                        Map.of("database_name", "db", "collection_name", "docs"));
         for (int i = 0; i < more.length; i += 2) all.put((String) more[i], more[i + 1]);
         return all;
     }

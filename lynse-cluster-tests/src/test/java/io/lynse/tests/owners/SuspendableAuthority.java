@@ -5,12 +5,17 @@ import io.lynse.coordinator.metadata.QuorumHealth;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/** Wraps a coordinator's metadata authority so that its watch can be suspended. While it is suspended, the image advances only through the coordinator's own reads and proposals. */
+/**
+ * Wraps a coordinator's metadata authority so that its watch can be suspended. While it is
+ * suspended, the image advances only through the coordinator's own reads and proposals.
+ */
 final class SuspendableAuthority implements MetadataAuthority {
 
     private static final long POLL_MILLIS = 20;

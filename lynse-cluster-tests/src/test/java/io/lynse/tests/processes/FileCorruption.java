@@ -14,13 +14,20 @@ public final class FileCorruption {
 
     private FileCorruption() {}
 
-    /** Flips one bit in the middle of the largest file under a directory. If a running node deletes files concurrently, this can fail, and then nothing is changed. */
+    /**
+     * Flips one bit in the middle of the largest file under a directory. If a running node deletes
+     * files concurrently, this can fail, and then nothing is changed.
+     */
     public static void flipBitInLargestFile(Path directory) throws IOException {
         Path largest;
         try (Stream<Path> all = Files.walk(directory)) {
-            largest = all.filter(Files::isRegularFile).max(Comparator.comparing(file -> file.toFile().length())).orElseThrow();
+            largest =
+                    all.filter(Files::isRegularFile)
+                            .max(Comparator.comparing(file -> file.toFile().length()))
+                            .orElseThrow();
         }
-        try (var file = FileChannel.open(largest, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        try (var file =
+                FileChannel.open(largest, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long middle = file.size() / 2;
             var one = ByteBuffer.allocate(1);
             file.read(one, middle);

@@ -3,16 +3,21 @@ package io.lynse.tests.processes;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the exact file and five commands of the cluster guide's "Quick Local Cluster". It uses the guide's ports if they are free, and otherwise substitutes free ones. */
+/**
+ * Runs the exact file and five commands of the cluster guide's "Quick Local Cluster". It uses the
+ * guide's ports if they are free, and otherwise substitutes free ones.
+ */
 public final class QuickLocalCluster implements AutoCloseable {
 
-    static final String CONFIG = """
+    static final String CONFIG =
+            """
             {
               "bucket_count": 4096,
               "write_mirror_replicas": true,
@@ -35,19 +40,22 @@ public final class QuickLocalCluster implements AutoCloseable {
             }
             """;
 
-    private static final List<String> SHARDS = List.of(
-            "lynse serve --host 127.0.0.1 --port 7638 --data-dir ./data/sg0-primary",
-            "lynse serve --host 127.0.0.1 --port 7639 --data-dir ./data/sg0-replica",
-            "lynse serve --host 127.0.0.1 --port 7640 --data-dir ./data/sg1-primary",
-            "lynse serve --host 127.0.0.1 --port 7641 --data-dir ./data/sg1-replica");
+    private static final List<String> SHARDS =
+            List.of(
+                    "lynse serve --host 127.0.0.1 --port 7638 --data-dir ./data/sg0-primary",
+                    "lynse serve --host 127.0.0.1 --port 7639 --data-dir ./data/sg0-replica",
+                    "lynse serve --host 127.0.0.1 --port 7640 --data-dir ./data/sg1-primary",
+                    "lynse serve --host 127.0.0.1 --port 7641 --data-dir ./data/sg1-replica");
 
-    private static final String COORDINATOR = """
+    private static final String COORDINATOR =
+            """
             lynse serve \
               --role coordinator \
               --host 127.0.0.1 \
               --port 7637 \
               --cluster-config ./cluster.json \
-              --cluster-state ./cluster_state.cache.json""";
+              --cluster-state ./cluster_state.cache.json\
+            """;
 
     private static final List<Integer> PORTS = List.of(7637, 7638, 7639, 7640, 7641);
 
@@ -66,11 +74,18 @@ public final class QuickLocalCluster implements AutoCloseable {
      * @param directory an empty directory in which the commands run
      */
     static QuickLocalCluster start(Path directory) throws IOException {
-        var ports = PORTS.stream().allMatch(FreePorts::tryReserve) ? PORTS : FreePorts.find(PORTS.size());
+        var ports =
+                PORTS.stream().allMatch(FreePorts::tryReserve)
+                        ? PORTS
+                        : FreePorts.find(PORTS.size());
         var cluster = new QuickLocalCluster(directory, ports);
         Files.writeString(cluster.directory.resolve("cluster.json"), cluster.withPorts(CONFIG));
-        for (String command : SHARDS) cluster.nodes.add(Node.fromCommandLine(cluster.withPorts(command), cluster.directory).start());
-        cluster.nodes.add(Node.fromCommandLine(cluster.withPorts(COORDINATOR), cluster.directory).start());
+        for (String command : SHARDS) {
+            cluster.nodes.add(
+                    Node.fromCommandLine(cluster.withPorts(command), cluster.directory).start());
+        }
+        cluster.nodes.add(
+                Node.fromCommandLine(cluster.withPorts(COORDINATOR), cluster.directory).start());
         try {
             cluster.nodes.forEach(Node::awaitReady);
         } catch (RuntimeException | Error notReady) {
@@ -94,7 +109,9 @@ public final class QuickLocalCluster implements AutoCloseable {
 
     private String withPorts(String text) {
         String replaced = text;
-        for (int i = 0; i < PORTS.size(); i++) replaced = replaced.replace(PORTS.get(i).toString(), ports.get(i).toString());
+        for (int i = 0; i < PORTS.size(); i++) {
+            replaced = replaced.replace(PORTS.get(i).toString(), ports.get(i).toString());
+        }
         return replaced;
     }
 

@@ -4,18 +4,25 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.function.Supplier;
+
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Servers that are shared by all tests in a JVM, because starting one takes seconds. Tests that use them must clean up after themselves. To get one, declare a parameter of one of the nested types. It starts on first use and stops at the end of the run. */
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/**
+ * Servers that are shared by all tests in a JVM, because starting one takes seconds. Tests that use
+ * them must clean up after themselves. To get one, declare a parameter of one of the nested types.
+ * It starts on first use and stops at the end of the run.
+ */
 public final class SharedServers implements ParameterResolver {
 
-    private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(SharedServers.class);
+    private static final ExtensionContext.Namespace NAMESPACE =
+            ExtensionContext.Namespace.create(SharedServers.class);
 
     /** The cluster of the guide's quick start. */
     public record SharedCluster(QuickLocalCluster cluster) implements AutoCloseable {
@@ -50,28 +57,40 @@ public final class SharedServers implements ParameterResolver {
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return parameter.getParameter().getType() == SharedCluster.class
-                ? startOnce(context, SharedCluster.class, () -> new SharedCluster(QuickLocalCluster.start(directory("cluster"))))
+                ? startOnce(
+                        context,
+                        SharedCluster.class,
+                        () -> new SharedCluster(QuickLocalCluster.start(directory("cluster"))))
                 : startOnce(context, SharedNode.class, () -> new SharedNode(startNode()));
     }
 
     private static Node startNode() throws IOException {
-        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node")).start().awaitReady();
+        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node"))
+                .start()
+                .awaitReady();
     }
 
-    /** Returns a directory that is unique to this JVM. Tests run in several JVMs at once (the POM names them), and none may delete another's data. */
+    /**
+     * Returns a directory that is unique to this JVM. Tests run in several JVMs at once (the POM
+     * names them), and none may delete another's data.
+     */
     private static Path directory(String name) throws IOException {
-        return Repository.freshDirectory("standing-" + name + "-" + System.getProperty("lynse.test.jvm.name", "jvm-1"));
+        return Repository.freshDirectory(
+                "standing-" + name + "-" + System.getProperty("lynse.test.jvm.name", "jvm-1"));
     }
 
     private static <T> T startOnce(ExtensionContext context, Class<T> type, Starter<T> starter) {
-        Supplier<T> start = () -> {
-            try {
-                return starter.start();
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            }
-        };
-        return type.cast(context.getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, NAMESPACE).computeIfAbsent(type, _ -> start.get()));
+        Supplier<T> start =
+                () -> {
+                    try {
+                        return starter.start();
+                    } catch (IOException failure) {
+                        throw new UncheckedIOException(failure);
+                    }
+                };
+        return type.cast(
+                context.getStore(ExtensionContext.StoreScope.LAUNCHER_SESSION, NAMESPACE)
+                        .computeIfAbsent(type, _ -> start.get()));
     }
 
     @FunctionalInterface

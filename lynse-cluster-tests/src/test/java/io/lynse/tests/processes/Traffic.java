@@ -3,6 +3,9 @@ package io.lynse.tests.processes;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -10,12 +13,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Writes and searches rows sequentially through a coordinator until it is closed. */
 public final class Traffic implements AutoCloseable {
 
-    /** Short enough to detect any gap in service. More requests would take CPU from starting nodes. */
+    /**
+     * Short enough to detect any gap in service. More requests would take CPU from starting nodes.
+     */
     private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
 
     private final Supplier<Api> api;
@@ -89,6 +93,9 @@ public final class Traffic implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError(interrupted);
         }
-        if (failure != null) throw new AssertionError("after " + requests + " requests", Objects.requireNonNull(failure));
+        if (failure != null) {
+            throw new AssertionError(
+                    "after " + requests + " requests", Objects.requireNonNull(failure));
+        }
     }
 }

@@ -3,6 +3,11 @@ package io.lynse.tests.released;
 import io.lynse.http.app.Env;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -14,9 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** Lists the flags of a picocli command, and the variables and configuration keys that set them. */
 final class CommandInspector {
@@ -37,33 +39,52 @@ final class CommandInspector {
         }
     }
 
-    /** Returns the command, its flags and the variables that its help mentions, and the same for its subcommands. */
+    /**
+     * Returns the command, its flags and the variables that its help mentions, and the same for its
+     * subcommands.
+     */
     static List<String> flags(CommandSpec command) {
         String name = command.qualifiedName();
         var lines = new ArrayList<>(List.of(name));
         command.optionsMap().keySet().forEach(flag -> lines.add(name + " " + flag));
         command.negatedOptionsMap().keySet().forEach(flag -> lines.add(name + " " + flag));
         for (OptionSpec option : command.options()) {
-            VARIABLE.matcher(String.join(" ", option.description())).results()
+            VARIABLE.matcher(String.join(" ", option.description()))
+                    .results()
                     .forEach(variable -> lines.add(name + " $" + variable.group()));
         }
-        command.subcommands().values().forEach(subcommand -> lines.addAll(flags(subcommand.getCommandSpec())));
+        command.subcommands()
+                .values()
+                .forEach(subcommand -> lines.addAll(flags(subcommand.getCommandSpec())));
         return lines;
     }
 
-    /** Returns {@code $VARIABLE sets --flag} and {@code key sets --flag} for each one that the parser applies. */
+    /**
+     * Returns {@code $VARIABLE sets --flag} and {@code key sets --flag} for each one that the
+     * parser applies.
+     */
     static List<String> sources(Class<?> command, Path directory) throws IOException {
         var lines = new ArrayList<String>();
         for (OptionSpec option : spec(command).options()) {
-            if (option.usageHelp() || option.versionHelp() || option.longestName().equals("--config")) continue;
+            if (option.usageHelp()
+                    || option.versionHelp()
+                    || option.longestName().equals("--config")) {
+                continue;
+            }
             String value = otherValue(option);
             for (String flag : option.names()) {
                 String key = flag.replaceFirst("^-+", "").replace('-', '_');
-                Path file = Files.writeString(directory.resolve("config.json"), "{\"" + key + "\": \"" + value + "\"}");
+                Path file =
+                        Files.writeString(
+                                directory.resolve("config.json"),
+                                "{\"" + key + "\": \"" + value + "\"}");
                 List<String> arguments = List.of("--config", file.toString());
                 if (sets(command, flag, arguments, Map.of())) lines.add(key + " sets " + flag);
             }
-            Env variables = option.userObject() instanceof Field field ? field.getAnnotation(Env.class) : null;
+            Env variables =
+                    option.userObject() instanceof Field field
+                            ? field.getAnnotation(Env.class)
+                            : null;
             for (String variable : variables == null ? new String[0] : variables.value()) {
                 if (sets(command, option.longestName(), List.of(), Map.of(variable, value))) {
                     lines.add("$" + variable + " sets " + option.longestName());
@@ -73,19 +94,27 @@ final class CommandInspector {
         return lines;
     }
 
-    /** Returns a value that is not the option's default. It need not be valid, because no server is started. */
+    /**
+     * Returns a value that is not the option's default. It need not be valid, because no server is
+     * started.
+     */
     private static String otherValue(OptionSpec option) {
         if (option.type() != boolean.class && option.type() != Boolean.class) return "42";
         return String.valueOf(!Boolean.parseBoolean(option.defaultValue()));
     }
 
-    private static boolean sets(Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
-        return !Objects.equals(parsed(command, flag, List.of(), Map.of()), parsed(command, flag, arguments, variables));
+    private static boolean sets(
+            Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
+        return !Objects.equals(
+                parsed(command, flag, List.of(), Map.of()),
+                parsed(command, flag, arguments, variables));
     }
 
-    private static String parsed(Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
+    private static String parsed(
+            Class<?> command, String flag, List<String> arguments, Map<String, String> variables) {
         Callable<Integer> doNothing = () -> 0;
-        CommandSpec parser = CommandSpec.wrapWithoutInspection(doNothing).addMixin("command", spec(command));
+        CommandSpec parser =
+                CommandSpec.wrapWithoutInspection(doNothing).addMixin("command", spec(command));
         ServeCommand.run(parser, new ServeOptions(), arguments, variables);
         return Objects.toString(parser.findOption(flag).getValue());
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,13 +19,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import tools.jackson.databind.JsonNode;
 
 /**
  * An unpacked archive created by {@code make_fixtures.py}.
  *
  * @param root contains the data directories that the released build left when it was killed
- * @param expected the state of each node before the kill, and requests with the released build's responses
+ * @param expected the state of each node before the kill, and requests with the released build's
+ *     responses
  */
 record Fixture(Path root, JsonNode expected) {
 
@@ -34,35 +37,50 @@ record Fixture(Path root, JsonNode expected) {
     private static final double SCORE_TOLERANCE = 1e-5;
 
     static Fixture unpack(String version, String archive, Path root) throws IOException {
-        try (var zip = FileSystems.newFileSystem(ReleasedNames.DIRECTORY.resolve(version).resolve(archive));
+        try (var zip =
+                        FileSystems.newFileSystem(
+                                ReleasedNames.DIRECTORY.resolve(version).resolve(archive));
                 var paths = Files.walk(zip.getPath("/"))) {
             for (Path path : paths.toList()) {
                 Path target = root.resolve(path.toString().substring(1));
-                if (Files.isDirectory(path)) Files.createDirectories(target);
-                else Files.copy(path, target);
+                if (Files.isDirectory(path)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(path, target);
+                }
             }
         }
         return new Fixture(root, Api.JSON.readTree(root.resolve("expected.json")));
     }
 
-    /** Verifies that the node kept its whole log and loaded its HNSW graphs instead of rebuilding them. */
+    /**
+     * Verifies that the node kept its whole log and loaded its HNSW graphs instead of rebuilding
+     * them.
+     */
     void assertRecovered(String name, Server node) throws IOException {
         JsonNode released = expected.required("nodes").required(name);
         assertThat(node.metric("lynse_quarantined")).as(name).isZero();
         assertThat(node.metric("lynse_unavailable_collections")).as(name).isZero();
-        assertThat(node.metric("lynse_last_lsn")).as(name).isGreaterThanOrEqualTo(released.get("last_lsn").asLong());
-        assertThat(node.metric("lynse_index_linked_rows")).as(name)
+        assertThat(node.metric("lynse_last_lsn"))
+                .as(name)
+                .isGreaterThanOrEqualTo(released.get("last_lsn").asLong());
+        assertThat(node.metric("lynse_index_linked_rows"))
+                .as(name)
                 .isGreaterThanOrEqualTo(released.get("linked_rows").asLong());
         assertThat(node.metric("lynse_index_builds_total")).as(name).isZero();
     }
 
     /**
-     * Repeats the recorded requests to the selected paths. They read every row, search, and retry writes whose
-     * idempotency keys are stored. A response may have more keys than the recorded one.
+     * Repeats the recorded requests to the selected paths. They read every row, search, and retry
+     * writes whose idempotency keys are stored. A response may have more keys than the recorded
+     * one.
      */
     void assertSameResponses(Api api, Predicate<String> paths) throws IOException {
-        List<JsonNode> exchanges = expected.required("exchanges").valueStream()
-                .filter(exchange -> paths.test(exchange.get("path").asString())).toList();
+        List<JsonNode> exchanges =
+                expected.required("exchanges")
+                        .valueStream()
+                        .filter(exchange -> paths.test(exchange.get("path").asString()))
+                        .toList();
         assertThat(exchanges).isNotEmpty();
         for (JsonNode exchange : exchanges) {
             String path = exchange.get("path").asString();
@@ -70,12 +88,14 @@ record Fixture(Path root, JsonNode expected) {
             if (exchange.has("key")) headers.put("Idempotency-Key", exchange.get("key").asString());
             String description = path + " " + exchange.get("request");
             byte[] request = Api.JSON.writeValueAsBytes(exchange.get("request"));
-            JsonNode response = api.send("POST", path, headers, request).orFail(description).params();
+            JsonNode response =
+                    api.send("POST", path, headers, request).orFail(description).params();
             assertContains(response, exchange.get("response"), description, "");
         }
     }
 
-    private static void assertContains(JsonNode actual, JsonNode expected, String request, String pointer) {
+    private static void assertContains(
+            JsonNode actual, JsonNode expected, String request, String pointer) {
         if (actual.equals(expected)) return;
         String location = pointer + " in the response to " + request;
         if (expected.isObject() && !expected.isEmpty()) {
@@ -88,7 +108,9 @@ record Fixture(Path root, JsonNode expected) {
                 assertContains(actual.get(i), expected.get(i), request, pointer + "/" + i);
             }
         } else if (pointer.contains("/scores/")) {
-            assertThat(actual.asDouble()).as("%s", location).isCloseTo(expected.asDouble(), within(SCORE_TOLERANCE));
+            assertThat(actual.asDouble())
+                    .as("%s", location)
+                    .isCloseTo(expected.asDouble(), within(SCORE_TOLERANCE));
         } else {
             assertThat(actual.toString()).as("%s", location).isEqualTo(expected.toString());
         }
@@ -97,15 +119,33 @@ record Fixture(Path root, JsonNode expected) {
     /** Adds rows to every collection, and flushes them into the segments that the release wrote. */
     void writeNewRows(Api api) throws IOException {
         for (String collection : collections()) {
-            api.call("/add", request(collection, Map.of("ids", List.of("new"),
-                    "vectors", List.of(newVector()), "fields", List.of(Map.of("n", 123_456)))));
+            api.call(
+                    "/add",
+                    request(
+                            collection,
+                            Map.of(
+                                    "ids",
+                                    List.of("new"),
+                                    "vectors",
+                                    List.of(newVector()),
+                                    "fields",
+                                    List.of(Map.of("n", 123_456)))));
         }
         // A generated id must not collide with one that the release generated.
         int before = api.call("/query", request("generated", Map.of())).get("result").size();
-        byte[] vector = ByteBuffer.allocate(DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN).putFloat(1).array();
-        String query = "?database_name=" + DATABASE + "&collection_name=generated&n_vectors=1&dim=" + DIMENSION;
+        byte[] vector =
+                ByteBuffer.allocate(DIMENSION * Float.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putFloat(1)
+                        .array();
+        String query =
+                "?database_name="
+                        + DATABASE
+                        + "&collection_name=generated&n_vectors=1&dim="
+                        + DIMENSION;
         api.postBinary("/bulk_add_binary" + query, vector).orFail("/bulk_add_binary");
-        assertThat(api.call("/query", request("generated", Map.of())).get("result").size()).isEqualTo(before + 1);
+        assertThat(api.call("/query", request("generated", Map.of())).get("result").size())
+                .isEqualTo(before + 1);
         for (String collection : collections()) api.call("/flush", request(collection, Map.of()));
     }
 
@@ -125,7 +165,10 @@ record Fixture(Path root, JsonNode expected) {
     }
 
     private List<String> collections() {
-        return expected.requiredAt("/exchanges/0/response/collections").valueStream().map(JsonNode::asString).toList();
+        return expected.requiredAt("/exchanges/0/response/collections")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
     }
 
     private static Map<String, Object> request(String collection, Map<String, ?> arguments) {

@@ -5,6 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -19,18 +28,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
-import tools.jackson.databind.JsonNode;
 
 /**
- * Opens the directories of a released cluster: two shard groups, one with a replica, and three metadata owners.
+ * Opens the directories of a released cluster: two shard groups, one with a replica, and three
+ * metadata owners.
  *
- * <p>The metadata stores the members' addresses, so the nodes cannot choose free ports. They listen on a loopback
- * address that no other test uses. Concurrent runs of this test take turns by binding {@link #LOCK_PORT} there.
+ * <p>The metadata stores the members' addresses, so the nodes cannot choose free ports. They listen
+ * on a loopback address that no other test uses. Concurrent runs of this test take turns by binding
+ * {@link #LOCK_PORT} there.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a loopback address other than 127.0.0.1")
 class ReleasedClusterIT {
@@ -63,7 +68,8 @@ class ReleasedClusterIT {
         var nodes = new LinkedHashMap<String, Server>();
         for (var entry : fixture.expected().required("nodes").properties()) {
             Path directory = tempDir.resolve(entry.getKey());
-            Files.delete(directory.resolve("node.place")); // An upgrade in place: see ReleasedNodeIT.
+            // An upgrade in place: see ReleasedNodeIT.
+            Files.delete(directory.resolve("node.place"));
             Server node = Server.node(directory, host, entry.getValue().get("port").asInt());
             running.add(node);
             nodes.put(entry.getKey(), node);
@@ -79,34 +85,54 @@ class ReleasedClusterIT {
         Api api = coordinator.api();
         awaitHealthy(fixture, api);
         String replica = Objects.requireNonNull(nodes.get("sg0-replica")).api().base();
-        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
-            api.post("/cluster/switchover", Map.of("group", "sg0", "to", replica));
-            assertThat(info(api).at("/shard_groups/0/primary").asString()).isEqualTo(replica);
-        });
+        await().atMost(Server.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> {
+                            api.post("/cluster/switchover", Map.of("group", "sg0", "to", replica));
+                            assertThat(info(api).at("/shard_groups/0/primary").asString())
+                                    .isEqualTo(replica);
+                        });
         awaitHealthy(fixture, api);
         assertSameResponses(fixture, api);
 
         fixture.writeNewRows(api);
         fixture.assertNewRows(api);
-        api.callWithRetry("/required_collection", Map.of("database_name", "released", "collection_name", "new", "dim", 2));
+        api.callWithRetry(
+                "/required_collection",
+                Map.of("database_name", "released", "collection_name", "new", "dim", 2));
 
         ReleasedNames.assertOffered("coordinator-routes.txt", ServerInterfaces.routes(coordinator));
-        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO)
-                .untilAsserted(() -> ReleasedNames.assertOffered("coordinator-metrics.txt", ServerInterfaces.metricNames(coordinator)));
+        await().atMost(Server.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () ->
+                                ReleasedNames.assertOffered(
+                                        "coordinator-metrics.txt",
+                                        ServerInterfaces.metricNames(coordinator)));
     }
 
-    /** Retries, because a slow machine can cause an election at any time. The requests change nothing. */
+    /**
+     * Retries, because a slow machine can cause an election at any time. The requests change
+     * nothing.
+     */
     private static void assertSameResponses(Fixture fixture, Api api) {
-        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).pollInSameThread()
+        await().atMost(Server.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
                 .untilAsserted(() -> fixture.assertSameResponses(api, _ -> true));
     }
 
     private static void awaitHealthy(Fixture fixture, Api api) {
-        await().atMost(Server.TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
-            JsonNode info = info(api);
-            assertThat(info.get("cluster_id").asString()).isEqualTo(fixture.expected().get("cluster_id").asString());
-            assertThat(info.get("degraded_reasons").toString()).isEqualTo("[]");
-        });
+        await().atMost(Server.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> {
+                            JsonNode info = info(api);
+                            assertThat(info.get("cluster_id").asString())
+                                    .isEqualTo(fixture.expected().get("cluster_id").asString());
+                            assertThat(info.get("degraded_reasons").toString()).isEqualTo("[]");
+                        });
     }
 
     private static JsonNode info(Api api) throws IOException {
@@ -114,7 +140,8 @@ class ReleasedClusterIT {
     }
 
     private Server startCoordinator(String cache) {
-        Server coordinator = Server.coordinator(tempDir.resolve("cluster.json"), tempDir.resolve(cache));
+        Server coordinator =
+                Server.coordinator(tempDir.resolve("cluster.json"), tempDir.resolve(cache));
         running.addFirst(coordinator);
         return coordinator;
     }
@@ -122,15 +149,21 @@ class ReleasedClusterIT {
     /** Stops the coordinator first, so that the nodes do not wait for a switchover. */
     private void stopAll() {
         if (!running.isEmpty()) running.removeFirst().close();
-        running.stream().map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread)).toList()
+        running.stream()
+                .map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread))
+                .toList()
                 .forEach(CompletableFuture::join);
     }
 
     /** The operating system releases this lock if the JVM dies. */
     private static ServerSocket lock(String host) {
         return await("another run of this test to release " + host + ":" + LOCK_PORT)
-                .atMost(Duration.ofMinutes(20)).pollDelay(Duration.ZERO).pollInSameThread()
+                .atMost(Duration.ofMinutes(20))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
                 .ignoreException(BindException.class)
-                .until(() -> new ServerSocket(LOCK_PORT, 1, InetAddress.getByName(host)), ServerSocket::isBound);
+                .until(
+                        () -> new ServerSocket(LOCK_PORT, 1, InetAddress.getByName(host)),
+                        ServerSocket::isBound);
     }
 }

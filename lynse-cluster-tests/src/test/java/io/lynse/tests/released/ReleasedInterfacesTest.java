@@ -7,9 +7,23 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.GeneratedMessage;
+
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Repository;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
+import org.springframework.util.ClassUtils;
+
+import picocli.CommandLine.Command;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,44 +33,44 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
-import org.springframework.util.ClassUtils;
-import picocli.CommandLine.Command;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Verifies the released interfaces that need no running server. {@link ReleasedNodeIT} and {@link ReleasedClusterIT}
- * verify routes and metrics. Classes are found by annotation or supertype, so renaming them changes nothing here.
+ * Verifies the released interfaces that need no running server. {@link ReleasedNodeIT} and {@link
+ * ReleasedClusterIT} verify routes and metrics. Classes are found by annotation or supertype, so
+ * renaming them changes nothing here.
  */
 class ReleasedInterfacesTest {
 
-    private static final Pattern MODULE = Pattern.compile(".*/(lynse-[a-z-]*[a-z])(/target/|-\\d).*");
+    private static final Pattern MODULE =
+            Pattern.compile(".*/(lynse-[a-z-]*[a-z])(/target/|-\\d).*");
 
     private static List<Class<?>> classes = List.of();
 
     @BeforeAll
     static void findClasses() {
         var scanner = new ClassPathScanningCandidateComponentProvider(false);
-        scanner.addIncludeFilter((type, _) -> type.getAnnotationMetadata().hasAnnotation(Command.class.getName())
-                || type.getAnnotationMetadata().hasAnnotation(ConfigurationProperties.class.getName())
-                || GeneratedMessage.class.getName().equals(type.getClassMetadata().getSuperClassName()));
-        classes = scanner.findCandidateComponents("io.lynse").stream()
-                .map(found -> Objects.requireNonNull(found.getBeanClassName()))
-                .filter(name -> !name.startsWith("io.lynse.tests."))
-                .<Class<?>>map(name -> ClassUtils.resolveClassName(name, null))
-                .toList();
+        scanner.addIncludeFilter(
+                (type, _) ->
+                        type.getAnnotationMetadata().hasAnnotation(Command.class.getName())
+                                || type.getAnnotationMetadata()
+                                        .hasAnnotation(ConfigurationProperties.class.getName())
+                                || GeneratedMessage.class
+                                        .getName()
+                                        .equals(type.getClassMetadata().getSuperClassName()));
+        classes =
+                scanner.findCandidateComponents("io.lynse").stream()
+                        .map(found -> Objects.requireNonNull(found.getBeanClassName()))
+                        .filter(name -> !name.startsWith("io.lynse.tests."))
+                        .<Class<?>>map(name -> ClassUtils.resolveClassName(name, null))
+                        .toList();
     }
 
     @Test
     void commandsAndFlagsRemain() throws IOException {
         var lines = new ArrayList<String>();
         for (Class<?> command : commands("lynse")) {
-            CommandInspector.flags(CommandInspector.spec(command)).forEach(line -> lines.add(module(command) + ": " + line));
+            CommandInspector.flags(CommandInspector.spec(command))
+                    .forEach(line -> lines.add(module(command) + ": " + line));
         }
         ReleasedNames.assertOffered("flags.txt", lines);
     }
@@ -65,12 +79,16 @@ class ReleasedInterfacesTest {
     void variablesAndConfigurationKeysSetTheSameFlags(@TempDir Path directory) throws IOException {
         var lines = new ArrayList<String>();
         for (Class<?> command : commands("lynse serve")) {
-            CommandInspector.sources(command, directory).forEach(line -> lines.add(module(command) + ": " + line));
+            CommandInspector.sources(command, directory)
+                    .forEach(line -> lines.add(module(command) + ": " + line));
         }
         ReleasedNames.assertOffered("variables-and-keys.txt", lines);
     }
 
-    /** Spring also reads each of these from a variable: {@code lynse.stop-wait} from {@code LYNSE_STOP_WAIT}. */
+    /**
+     * Spring also reads each of these from a variable: {@code lynse.stop-wait} from {@code
+     * LYNSE_STOP_WAIT}.
+     */
     @Test
     void springPropertiesRemain() throws IOException {
         var lines = new ArrayList<String>();
@@ -78,7 +96,8 @@ class ReleasedInterfacesTest {
             ConfigurationProperties properties = type.getAnnotation(ConfigurationProperties.class);
             if (properties == null) continue;
             for (var component : type.getRecordComponents()) {
-                String name = component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
+                String name =
+                        component.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
                 lines.add(properties.value() + "." + name);
             }
         }
@@ -89,29 +108,40 @@ class ReleasedInterfacesTest {
     void variablesOfTheLauncherRemain() throws IOException {
         String launcher = Files.readString(Repository.root().resolve("bin/lynse"));
         var uses = Pattern.compile("\\$\\{?(LYNSE_\\w+|JAVA_HOME)").matcher(launcher).results();
-        ReleasedNames.assertOffered("launcher-variables.txt", uses.map(use -> use.group(1)).toList());
+        ReleasedNames.assertOffered(
+                "launcher-variables.txt", uses.map(use -> use.group(1)).toList());
     }
 
-    /** Each line of the list is a valid {@code cluster.json} in which no key has its default value. */
+    /**
+     * Each line of the list is a valid {@code cluster.json} in which no key has its default value.
+     */
     @Test
     void everyKeyOfClusterJsonHasAnEffect() throws IOException {
-        List<String> documents = Files.readAllLines(ReleasedNames.DIRECTORY.resolve("interfaces/cluster-json.jsonl"));
+        List<String> documents =
+                Files.readAllLines(
+                        ReleasedNames.DIRECTORY.resolve("interfaces/cluster-json.jsonl"));
         assertThat(documents).isNotEmpty();
         for (String text : documents) {
             JsonNode document = Api.JSON.readTree(text);
-            assertEveryKeyHasAnEffect(document, document, ClusterConfigFile.parse(Path.of("cluster.json"), text));
+            assertEveryKeyHasAnEffect(
+                    document, document, ClusterConfigFile.parse(Path.of("cluster.json"), text));
         }
     }
 
-    private static void assertEveryKeyHasAnEffect(JsonNode document, JsonNode part, Object complete) {
+    private static void assertEveryKeyHasAnEffect(
+            JsonNode document, JsonNode part, Object complete) {
         if (part instanceof ObjectNode object) {
             for (String key : List.copyOf(object.propertyNames())) {
                 JsonNode value = object.remove(key);
-                assertThat(configOrError(document)).as("cluster.json without %s", key).isNotEqualTo(complete);
+                assertThat(configOrError(document))
+                        .as("cluster.json without %s", key)
+                        .isNotEqualTo(complete);
                 object.set(key, value);
             }
         }
-        for (JsonNode child : List.copyOf(part.values())) assertEveryKeyHasAnEffect(document, child, complete);
+        for (JsonNode child : List.copyOf(part.values())) {
+            assertEveryKeyHasAnEffect(document, child, complete);
+        }
     }
 
     private static Object configOrError(JsonNode document) {
@@ -125,14 +155,17 @@ class ReleasedInterfacesTest {
     /** The chart's schema rejects every value that it does not list. */
     @Test
     void helmValuesRemain() throws IOException {
-        JsonNode schema = Api.JSON.readTree(Repository.root().resolve("helm/lynse/values.schema.json"));
+        JsonNode schema =
+                Api.JSON.readTree(Repository.root().resolve("helm/lynse/values.schema.json"));
         var lines = new ArrayList<String>();
         addValues(schema, schema, "", lines);
         ReleasedNames.assertOffered("helm-values.txt", lines);
     }
 
     private static void addValues(JsonNode root, JsonNode schema, String path, List<String> lines) {
-        if (schema.has("$ref")) addValues(root, root.at(schema.get("$ref").asString().substring(1)), path, lines);
+        if (schema.has("$ref")) {
+            addValues(root, root.at(schema.get("$ref").asString().substring(1)), path, lines);
+        }
         if (schema.has("items")) addValues(root, schema.get("items"), path + "[]", lines);
         for (var property : schema.path("properties").properties()) {
             String name = path.isEmpty() ? property.getKey() : path + "." + property.getKey();
@@ -143,7 +176,8 @@ class ReleasedInterfacesTest {
 
     /** Covers the messages of the write-ahead log and the Raft log too. */
     @Test
-    void grpcServicesMethodsAndFieldNumbersRemain() throws IOException, ReflectiveOperationException {
+    void grpcServicesMethodsAndFieldNumbersRemain()
+            throws IOException, ReflectiveOperationException {
         var files = new HashSet<FileDescriptor>();
         for (Class<?> type : classes) {
             if (type.getSuperclass() != GeneratedMessage.class) continue;
@@ -151,10 +185,22 @@ class ReleasedInterfacesTest {
         }
         var lines = new ArrayList<String>();
         for (FileDescriptor file : files) {
-            file.getServices().stream().flatMap(service -> service.getMethods().stream()).forEach(method ->
-                    lines.add("rpc %s(%s%s) returns (%s%s)".formatted(method.getFullName(),
-                            method.isClientStreaming() ? "stream " : "", method.getInputType().getName(),
-                            method.isServerStreaming() ? "stream " : "", method.getOutputType().getName())));
+            file.getServices().stream()
+                    .flatMap(service -> service.getMethods().stream())
+                    .forEach(
+                            method ->
+                                    lines.add(
+                                            "rpc %s(%s%s) returns (%s%s)"
+                                                    .formatted(
+                                                            method.getFullName(),
+                                                            method.isClientStreaming()
+                                                                    ? "stream "
+                                                                    : "",
+                                                            method.getInputType().getName(),
+                                                            method.isServerStreaming()
+                                                                    ? "stream "
+                                                                    : "",
+                                                            method.getOutputType().getName())));
             file.getMessageTypes().forEach(message -> addMessage(message, lines));
             file.getEnumTypes().forEach(type -> addEnum(type, lines));
         }
@@ -163,20 +209,32 @@ class ReleasedInterfacesTest {
 
     private static void addMessage(Descriptor message, List<String> lines) {
         for (FieldDescriptor field : message.getFields()) {
-            String type = switch (field.getType()) {
-                case MESSAGE -> field.getMessageType().getName();
-                case ENUM -> field.getEnumType().getName();
-                default -> field.getType().name().toLowerCase(Locale.ROOT);
-            };
+            String type =
+                    switch (field.getType()) {
+                        case MESSAGE -> field.getMessageType().getName();
+                        case ENUM -> field.getEnumType().getName();
+                        default -> field.getType().name().toLowerCase(Locale.ROOT);
+                    };
             String label = field.isRepeated() ? "repeated " : "";
-            lines.add("field " + field.getFullName() + " = " + field.getNumber() + " " + label + type);
+            lines.add(
+                    "field "
+                            + field.getFullName()
+                            + " = "
+                            + field.getNumber()
+                            + " "
+                            + label
+                            + type);
         }
         message.getNestedTypes().forEach(nested -> addMessage(nested, lines));
         message.getEnumTypes().forEach(type -> addEnum(type, lines));
     }
 
     private static void addEnum(EnumDescriptor type, List<String> lines) {
-        type.getValues().forEach(value -> lines.add("enum " + value.getFullName() + " = " + value.getNumber()));
+        type.getValues()
+                .forEach(
+                        value ->
+                                lines.add(
+                                        "enum " + value.getFullName() + " = " + value.getNumber()));
     }
 
     /** Returns the top-level commands whose name starts with the prefix. */
@@ -187,8 +245,11 @@ class ReleasedInterfacesTest {
                 .toList();
     }
 
-    /** Both services have a command named {@code lynse serve}; the Maven module distinguishes them. */
+    /**
+     * Both services have a command named {@code lynse serve}; the Maven module distinguishes them.
+     */
     private static String module(Class<?> type) {
-        return MODULE.matcher(type.getProtectionDomain().getCodeSource().getLocation().getPath()).replaceFirst("$1");
+        return MODULE.matcher(type.getProtectionDomain().getCodeSource().getLocation().getPath())
+                .replaceFirst("$1");
     }
 }

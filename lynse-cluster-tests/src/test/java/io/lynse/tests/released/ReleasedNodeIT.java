@@ -1,13 +1,15 @@
 package io.lynse.tests.released;
 
 import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Opens the data directory of a released single node. */
 class ReleasedNodeIT {
@@ -19,7 +21,8 @@ class ReleasedNodeIT {
     void aDirectoryOpensAfterAnUpgradeInPlace(String version) throws IOException {
         Fixture fixture = Fixture.unpack(version, "node.zip", tempDir);
         Path directory = tempDir.resolve("node");
-        // This file records an inode. With it, the node would treat the unpacked directory as a restored backup.
+        // This file records an inode. With it, the node would treat the unpacked directory as a
+        // restored backup.
         Files.delete(directory.resolve("node.place"));
 
         try (Server node = Server.node(directory)) {
@@ -32,7 +35,8 @@ class ReleasedNodeIT {
         }
         try (Server restarted = Server.node(directory)) {
             fixture.assertNewRows(restarted.api());
-            fixture.assertSameResponses(restarted.api(), Set.of("/query", "/list_deleted_ids")::contains);
+            fixture.assertSameResponses(
+                    restarted.api(), Set.of("/query", "/list_deleted_ids")::contains);
         }
     }
 

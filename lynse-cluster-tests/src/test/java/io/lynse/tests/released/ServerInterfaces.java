@@ -1,12 +1,14 @@
 package io.lynse.tests.released;
 
 import io.lynse.tests.inprocess.Server;
+
+import org.springframework.web.context.WebApplicationContext;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
+
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.springframework.web.context.WebApplicationContext;
-import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 
 /** Lists the routes and metrics of a running server, in the format of the pinned lists. */
 final class ServerInterfaces {
@@ -15,27 +17,37 @@ final class ServerInterfaces {
 
     private ServerInterfaces() {}
 
-    /** Returns {@code name} for each of the product's metrics, and {@code name{label}} for each of their labels. */
+    /**
+     * Returns {@code name} for each of the product's metrics, and {@code name{label}} for each of
+     * their labels.
+     */
     static Set<String> metricNames(Server server) throws IOException {
         var names = new TreeSet<String>();
         for (String line : server.series()) {
             names.add(Server.nameOf(line));
-            LABEL.matcher(line).results().forEach(label -> names.add(Server.nameOf(line) + "{" + label.group(1) + "}"));
+            LABEL.matcher(line)
+                    .results()
+                    .forEach(label -> names.add(Server.nameOf(line) + "{" + label.group(1) + "}"));
         }
         return names;
     }
 
-    /** Returns {@code METHOD /path} for each route. The servlets other than the dispatcher accept only POST. */
+    /**
+     * Returns {@code METHOD /path} for each route. The servlets other than the dispatcher accept
+     * only POST.
+     */
     static Set<String> routes(Server server) {
         var routes = new TreeSet<String>();
-        for (var mapping : server.context().getBeansOfType(RequestMappingInfoHandlerMapping.class).values()) {
+        for (var mapping :
+                server.context().getBeansOfType(RequestMappingInfoHandlerMapping.class).values()) {
             for (var route : mapping.getHandlerMethods().keySet()) {
                 for (var method : route.getMethodsCondition().getMethods()) {
                     route.getPatternValues().forEach(path -> routes.add(method + " " + path));
                 }
             }
         }
-        if (server.context() instanceof WebApplicationContext web && web.getServletContext() != null) {
+        if (server.context() instanceof WebApplicationContext web
+                && web.getServletContext() != null) {
             web.getServletContext().getServletRegistrations().values().stream()
                     .flatMap(servlet -> servlet.getMappings().stream())
                     .filter(path -> !path.equals("/"))

@@ -1,4 +1,7 @@
-/** Verifies the two guarantees of docs/reference/compatibility.md against data and interface lists from released builds. */
+/**
+ * Verifies the two guarantees of docs/reference/compatibility.md against data and interface lists
+ * from released builds.
+ */
 @NullMarked
 package io.lynse.tests.released;
 

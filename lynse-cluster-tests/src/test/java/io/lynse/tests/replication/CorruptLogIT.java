@@ -5,24 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.RealNode;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A byte is corrupt in a part of the primary's log that only its lagging replica needs. No other member can become the primary. */
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A byte is corrupt in a part of the primary's log that only its lagging replica needs. No other
+ * member can become the primary.
+ */
 class CorruptLogIT {
 
     private static final int BATCH_ROWS = 500;
     private static final int DIMENSION = 1024; // 2 MB per batch
-    private static final int CORRUPT_OFFSET = 3_000_000; // a byte offset in the log, after the first batch
+    // A byte offset in the log, after the first batch.
+    private static final int CORRUPT_OFFSET = 3_000_000;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private RealGroup group;
     private RealNode primary;
@@ -41,7 +46,9 @@ class CorruptLogIT {
         replica.stop();
         while (Files.notExists(segment(3))) write();
         primary.engine().checkpoint();
-        assertThat(primary.engine().log().firstLsn()).as("the log is retained for the replica").isEqualTo(new Lsn(1));
+        assertThat(primary.engine().log().firstLsn())
+                .as("the log is retained for the replica")
+                .isEqualTo(new Lsn(1));
     }
 
     @AfterEach

@@ -18,6 +18,13 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.RealNode;
 import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,53 +32,95 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
-/** Tests what a coordinator reports about a real group whose members diverge or cannot reach each other. */
+/**
+ * Tests what a coordinator reports about a real group whose members diverge or cannot reach each
+ * other.
+ */
 class DegradedGroupIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String KEY = "key-of-the-shards";
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
-    private final GrpcGroupMetadata metadata = new GrpcGroupMetadata(NodeChannels.factory(KEY, Tls.NONE));
+    private final GrpcGroupMetadata metadata =
+            new GrpcGroupMetadata(NodeChannels.factory(KEY, Tls.NONE));
+
     @SuppressWarnings("NullAway.Init") // every test calls start() first
     private RealNode primary;
+
     @SuppressWarnings("NullAway.Init")
     private RealNode replica;
+
     @SuppressWarnings("NullAway.Init")
     private Server coordinator;
+
     @SuppressWarnings("NullAway.Init")
     private Api api;
 
     /**
      * Starts the cluster.
      *
-     * @param primaryOwns whether the primary stores the metadata; otherwise the replica does, and the metadata stays available without the primary
+     * @param primaryOwns whether the primary stores the metadata; otherwise the replica does, and
+     *     the metadata stays available without the primary
      */
     private void start(Durability durability, boolean primaryOwns) {
         List<Integer> ports = FreePorts.find(2);
         primary = node(ports.getFirst());
         replica = node(ports.getLast());
         var first = new NodeAddress("127.0.0.1", ports.getFirst());
-        var second = new ClusterConfig.Replica(new NodeAddress("127.0.0.1", ports.getLast()), ReplicaState.STALE);
-        var config = new ClusterConfig(64, durability, List.of(new ClusterConfig.Group("sg0", first, 1, List.of(second))), List.of("db"), List.of(), null, null, null, null,
-                null, null, null, null);
-        var settings = new CoordinatorSettings(
-                config, directory.resolve("cache.json"), ApiKeys.of(KEY), "c", "http://127.0.0.1:1", Duration.ofSeconds(5), List.of(primaryOwns ? first : second.address()), TIMEOUT);
-        coordinator = Server.coordinator(
-                settings, Map.of("lynse.health.interval", "200ms", "lynse.health.failures", 50, "lynse.http.request-timeout", "10s"));
+        var second =
+                new ClusterConfig.Replica(
+                        new NodeAddress("127.0.0.1", ports.getLast()), ReplicaState.STALE);
+        var config =
+                new ClusterConfig(
+                        64,
+                        durability,
+                        List.of(new ClusterConfig.Group("sg0", first, 1, List.of(second))),
+                        List.of("db"),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null);
+        var settings =
+                new CoordinatorSettings(
+                        config,
+                        directory.resolve("cache.json"),
+                        ApiKeys.of(KEY),
+                        "c",
+                        "http://127.0.0.1:1",
+                        Duration.ofSeconds(5),
+                        List.of(primaryOwns ? first : second.address()),
+                        TIMEOUT);
+        coordinator =
+                Server.coordinator(
+                        settings,
+                        Map.of(
+                                "lynse.health.interval",
+                                "200ms",
+                                "lynse.health.failures",
+                                50,
+                                "lynse.http.request-timeout",
+                                "10s"));
         api = coordinator.api();
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.post("/required_collection", rows(Map.of("dim", 2))).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                api.post("/required_collection", rows(Map.of("dim", 2))).status()
+                                        == 200);
     }
 
     private RealNode node(int port) {
-        var node = new RealNode(directory.resolve("node" + port), port, metadata, UnaryOperator.identity());
+        var node =
+                new RealNode(
+                        directory.resolve("node" + port), port, metadata, UnaryOperator.identity());
         node.keys = ApiKeys.of(KEY);
         node.start();
         return node;
@@ -95,51 +144,91 @@ class DegradedGroupIT {
         startInSync();
         write(0);
         Lsn written = primary.engine().lastLsn();
-        await().atMost(TIMEOUT).until(() -> group().at("/rows/agreed_lsn").asLong() >= written.value());
+        await().atMost(TIMEOUT)
+                .until(() -> group().at("/rows/agreed_lsn").asLong() >= written.value());
         assertThat(divergenceMetric()).isZero();
 
         primary.transformMessagesTo(replica, DivergenceIT::tamper);
         write(DivergenceIT.TAMPERED_ID);
         Lsn tampered = primary.engine().lastLsn();
-        await().atMost(TIMEOUT).until(() -> RealGroup.hasApplied(replica, tampered)); // the write does not wait for an out-of-sync replica
+        // The write does not wait for an out-of-sync replica.
+        await().atMost(TIMEOUT).until(() -> RealGroup.hasApplied(replica, tampered));
         primary.transformMessagesTo(replica, UnaryOperator.identity());
         await().atMost(TIMEOUT).until(() -> divergenceMetric() == 1);
-        assertThat(degradedReasons()).contains(replica.uri + " and its primary have different rows");
+        assertThat(degradedReasons())
+                .contains(replica.uri + " and its primary have different rows");
 
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri)).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                api.post(
+                                                        "/cluster/rebuild",
+                                                        Map.of("group", "sg0", "uri", replica.uri))
+                                                .status()
+                                        == 200);
         await().atMost(TIMEOUT).until(() -> divergenceMetric() == 0);
         awaitInSync();
         assertThat(DivergenceIT.lastVector(replica)).isEqualTo(DivergenceIT.lastVector(primary));
     }
 
-    /** Simulates a key rotation that was finished too early: the replica accepts the others' key, but they reject its key. */
+    /**
+     * Simulates a key rotation that was finished too early: the replica accepts the others' key,
+     * but they reject its key.
+     */
     @Test
     void reportsMemberThatCannotReachAnother() throws IOException {
         startInSync();
         restartReplica(new ApiKeys("wrong", List.of(KEY)));
         await().atMost(TIMEOUT).until(() -> group().at("/nodes/1/unreached").has(primary.uri));
-        await().atMost(TIMEOUT).until(() -> degradedReasons().contains(replica.uri + " cannot reach " + primary.uri));
-        Troubleshooting.assertDocumented("Members of a shard group do not reach each other", degradedReasons());
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                degradedReasons()
+                                        .contains(replica.uri + " cannot reach " + primary.uri));
+        Troubleshooting.assertDocumented(
+                "Members of a shard group do not reach each other", degradedReasons());
 
         restartReplica(ApiKeys.of(KEY));
         awaitInSync();
         await().atMost(TIMEOUT).until(() -> !degradedReasons().contains("cannot reach"));
     }
 
-    /** The dead member stays in the in-sync set, because no write may be acknowledged without it. */
+    /**
+     * The dead member stays in the in-sync set, because no write may be acknowledged without it.
+     */
     @Test
     void rejectsWritesAndNamesDeadMemberAtMinimumInSyncSet() throws IOException {
         startInSync();
         api.call("/cluster/set-min-active-members", Map.of("min_active_members", 2));
         write(0);
         replica.stop();
-        await().atMost(TIMEOUT).until(() -> degradedReasons().contains("takes no writes: 1 of its 2 active members do not answer"));
-        assertThat(api.post("/upsert", rows(Map.of("ids", List.of(1), "vectors", List.of(List.of(1, 0))))).text()).contains("waits for " + replica.uri);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                degradedReasons()
+                                        .contains(
+                                                "takes no writes: 1 of its 2 active members do not"
+                                                        + " answer"));
+        assertThat(
+                        api.post(
+                                        "/upsert",
+                                        rows(
+                                                Map.of(
+                                                        "ids",
+                                                        List.of(1),
+                                                        "vectors",
+                                                        List.of(List.of(1, 0)))))
+                                .text())
+                .contains("waits for " + replica.uri);
         replica.start();
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            write(1);
-            return true;
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            write(1);
+                            return true;
+                        });
     }
 
     /** Corresponds to a cluster that was formed with {@code write_mirror_replicas} set to false. */
@@ -155,13 +244,22 @@ class DegradedGroupIT {
         awaitCaughtUp();
 
         primary.stop();
-        await().atMost(TIMEOUT).until(() -> degradedReasons().contains("only force-promote has one lead that may lack writes"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                degradedReasons()
+                                        .contains(
+                                                "only force-promote has one lead that may lack"
+                                                        + " writes"));
         assertThat(group().at("/primary").asString()).isEqualTo(primary.uri);
         primary.start();
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            write(2);
-            return true;
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            write(2);
+                            return true;
+                        });
     }
 
     private void awaitCaughtUp() {
@@ -176,20 +274,27 @@ class DegradedGroupIT {
     }
 
     private void write(long id) throws IOException {
-        api.call("/upsert", rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0)))));
+        api.call(
+                "/upsert",
+                rows(Map.of("ids", List.of(id), "vectors", List.of(List.of(id + 1, 0)))));
     }
 
     private void awaitInSync() {
-        await().atMost(TIMEOUT).until(() -> group().at("/replicas/0/state").asString().equals("active"));
+        await().atMost(TIMEOUT)
+                .until(() -> group().at("/replicas/0/state").asString().equals("active"));
     }
 
     /** Returns the replica's {@code lynse_replica_differs} metric. */
     private double divergenceMetric() throws IOException {
         String metric = "lynse_replica_differs{group=\"sg0\",node=\"" + replica.uri + "\"} ";
-        return api.get("/metrics").orFail("/metrics").text().lines()
+        return api.get("/metrics")
+                .orFail("/metrics")
+                .text()
+                .lines()
                 .filter(line -> line.startsWith(metric))
                 .mapToDouble(line -> Double.parseDouble(line.substring(metric.length())))
-                .findFirst().orElseThrow();
+                .findFirst()
+                .orElseThrow();
     }
 
     private JsonNode group() throws IOException {

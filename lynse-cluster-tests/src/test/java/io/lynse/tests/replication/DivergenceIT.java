@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.metadata.Durability;
 import io.lynse.model.Ids;
 import io.lynse.model.RowSelection;
@@ -19,6 +20,12 @@ import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.MemberMessage;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -26,19 +33,18 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the comparison of rows between members. Divergence is injected by modifying an entry on its way to a replica, so the replica stores a different row with valid checksums. */
+/**
+ * Tests the comparison of rows between members. Divergence is injected by modifying an entry on its
+ * way to a replica, so the replica stores a different row with valid checksums.
+ */
 class DivergenceIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    static final long TAMPERED_ID = 100; // the first component of this row's vector is its id plus one
+    // The first component of this row's vector is its id plus one.
+    static final long TAMPERED_ID = 100;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private @Nullable RealGroup runningGroup;
 
@@ -72,13 +78,16 @@ class DivergenceIT {
         await().atMost(TIMEOUT).until(() -> report(group, primary).divergence() != null);
         Divergence divergence = Objects.requireNonNull(report(group, primary).divergence());
         assertThat(divergence.members()).isEqualTo(Set.of(divergent.identity()));
-        assertThat(divergence.description()).isEqualTo("collection 1 has 2 rows here, and as many others there");
+        assertThat(divergence.description())
+                .isEqualTo("collection 1 has 2 rows here, and as many others there");
         assertThat(divergent.engine().storage().abandonment()).isNull();
         assertThat(report(group, primary).integrity()).isEqualTo(DataIntegrity.WHOLE);
         assertThat(lastVector(divergent)).isNotEqualTo(lastVector(primary));
 
         divergent.markForRebuild(group.fence());
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> lastVector(divergent).equals(lastVector(primary)));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> lastVector(divergent).equals(lastVector(primary)));
         ReplicationIT.awaitAllInSync(group);
         awaitAgreement(group, primary);
         assertThat(report(group, primary).divergence()).isNull();
@@ -101,7 +110,9 @@ class DivergenceIT {
             primary = next;
             ReplicationIT.awaitAllInSync(group);
             awaitAgreement(group, primary);
-            for (RealNode node : group.nodes) assertThat(node.engine().storage().abandonment()).as(node.uri).isNull();
+            for (RealNode node : group.nodes) {
+                assertThat(node.engine().storage().abandonment()).as(node.uri).isNull();
+            }
         }
     }
 
@@ -110,17 +121,29 @@ class DivergenceIT {
         RealGroup group = startAgreeingGroup(2);
         RealNode primary = group.nodes.getFirst();
         awaitAgreement(group, primary);
-        // Four times the interval between checksum entries. A member that stalls reconnects, which causes one more comparison.
+        // Four times the interval between checksum entries. A member that stalls reconnects, which
+        // causes one more comparison.
         var last = new AtomicReference<>(Lsn.NONE);
-        await().during(Duration.ofSeconds(4)).atMost(TIMEOUT).until(() -> {
-            Lsn now = primary.engine().lastLsn();
-            return now.equals(last.getAndSet(now));
-        });
+        await().during(Duration.ofSeconds(4))
+                .atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            Lsn now = primary.engine().lastLsn();
+                            return now.equals(last.getAndSet(now));
+                        });
     }
 
-    /** Starts a group and waits until its members have compared a row and agreed. From then on, each member's checksums count in a vote. */
+    /**
+     * Starts a group and waits until its members have compared a row and agreed. From then on, each
+     * member's checksums count in a vote.
+     */
     private RealGroup startAgreeingGroup(int members) {
-        var group = new RealGroup(directory, FreePorts.find(members), settings -> settings, Durability.DEFAULT);
+        var group =
+                new RealGroup(
+                        directory,
+                        FreePorts.find(members),
+                        settings -> settings,
+                        Durability.DEFAULT);
         runningGroup = group;
         group.sendAssignment();
         RealNode primary = group.nodes.getFirst();
@@ -131,7 +154,9 @@ class DivergenceIT {
         return group;
     }
 
-    /** Waits until all members have reported equal checksums at or after the current end of the log. */
+    /**
+     * Waits until all members have reported equal checksums at or after the current end of the log.
+     */
     private static void awaitAgreement(RealGroup group, RealNode primary) {
         Lsn last = primary.engine().lastLsn();
         await().atMost(TIMEOUT).until(() -> report(group, primary).agreed().compareTo(last) >= 0);
@@ -146,24 +171,33 @@ class DivergenceIT {
         RealNode primary = group.nodes.getFirst();
         primary.transformMessagesTo(divergent, DivergenceIT::tamper);
         Lsn written = group.add(primary, TAMPERED_ID).join().lsn();
-        await().atMost(TIMEOUT).until(() -> RealGroup.hasApplied(divergent, written)); // the write does not wait for an out-of-sync replica
+        // The write does not wait for an out-of-sync replica.
+        await().atMost(TIMEOUT).until(() -> RealGroup.hasApplied(divergent, written));
         primary.transformMessagesTo(divergent, message -> message);
     }
 
     /** Modifies the message if it carries the row {@link #TAMPERED_ID}. */
     static MemberMessage tamper(MemberMessage message) {
-        if (!message.hasFrame() || message.getFrame().getEntryType() != EntryType.WRITE_ROWS_VALUE) return message;
+        if (!message.hasFrame()
+                || message.getFrame().getEntryType() != EntryType.WRITE_ROWS_VALUE) {
+            return message;
+        }
         byte[] entry = message.getFrame().getData().toByteArray();
         ByteBuffer in = ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN);
         for (int at = 0; at + Float.BYTES <= entry.length; at++) {
             if (in.getFloat(at) == TAMPERED_ID + 1) in.putFloat(at, TAMPERED_ID + 2);
         }
-        return message.toBuilder().setFrame(message.getFrame().toBuilder().setData(ByteString.copyFrom(entry))).build();
+        return message.toBuilder()
+                .setFrame(message.getFrame().toBuilder().setData(ByteString.copyFrom(entry)))
+                .build();
     }
 
     /** Returns the vector of the last row. */
     static ByteBuffer lastVector(RealNode node) {
-        return node.engine().read(RealGroup.COLLECTION, new RowSelection.Tail(1), true, false).vectors().data();
+        return node.engine()
+                .read(RealGroup.COLLECTION, new RowSelection.Tail(1), true, false)
+                .vectors()
+                .data();
     }
 
     /** Inserts, deletes, restores and compacts rows. */
@@ -172,11 +206,27 @@ class DivergenceIT {
         setTombstones(group, primary, Ids.range(firstId, 100), true);
         setTombstones(group, primary, Ids.range(firstId, 20), false);
         var compact = Compact.newBuilder().setCollectionId(RealGroup.COLLECTION.value());
-        if (firstId % 1000 == 0) primary.write(group.fence(), RealGroup.entry(EntryType.COMPACT, compact.build().toByteString().asReadOnlyByteBuffer())).join();
+        if (firstId % 1000 == 0) {
+            primary.write(
+                            group.fence(),
+                            RealGroup.entry(
+                                    EntryType.COMPACT,
+                                    compact.build().toByteString().asReadOnlyByteBuffer()))
+                    .join();
+        }
     }
 
     private static void setTombstones(RealGroup group, RealNode primary, Ids ids, boolean deleted) {
-        var request = MarkRows.newBuilder().setCollectionId(RealGroup.COLLECTION.value()).setIds(Wire.ids(ids)).setDeleted(deleted);
-        primary.write(group.fence(), RealGroup.entry(EntryType.MARK_ROWS, request.build().toByteString().asReadOnlyByteBuffer())).join();
+        var request =
+                MarkRows.newBuilder()
+                        .setCollectionId(RealGroup.COLLECTION.value())
+                        .setIds(Wire.ids(ids))
+                        .setDeleted(deleted);
+        primary.write(
+                        group.fence(),
+                        RealGroup.entry(
+                                EntryType.MARK_ROWS,
+                                request.build().toByteString().asReadOnlyByteBuffer()))
+                .join();
     }
 }

@@ -9,9 +9,11 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replica.GroupMetadata;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** In-memory cluster metadata that applies the production rules. A test can make it unavailable. */
 final class InMemoryGroupMetadata implements GroupMetadata {
@@ -38,14 +40,19 @@ final class InMemoryGroupMetadata implements GroupMetadata {
      */
     synchronized void apply(Command command) {
         switch (Decision.decide(image, command)) {
-            case Decision.Accepted(List<MetadataRecord> records) -> records.forEach(record -> image = image.apply(record));
+            case Decision.Accepted(List<MetadataRecord> records) ->
+                    records.forEach(record -> image = image.apply(record));
             case Decision.Rejected(var error) -> throw new LynseException(error);
         }
     }
 
     @Override
-    public synchronized CompletableFuture<ShardGroupImage> submitAndRead(List<String> owners, ShardGroupId group, @Nullable Command command) {
-        if (unavailable) return CompletableFuture.failedFuture(new IllegalStateException("the metadata is unavailable"));
+    public synchronized CompletableFuture<ShardGroupImage> submitAndRead(
+            List<String> owners, ShardGroupId group, @Nullable Command command) {
+        if (unavailable) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the metadata is unavailable"));
+        }
         try {
             if (command != null) apply(command);
         } catch (LynseException rejected) {

@@ -28,6 +28,7 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +37,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A shard group of real nodes. The test acts as the coordinator: it sends assignments and promotes members. The first node is the initial primary, and all others start out of sync. */
+/**
+ * A shard group of real nodes. The test acts as the coordinator: it sends assignments and promotes
+ * members. The first node is the initial primary, and all others start out of sync.
+ */
 final class RealGroup implements AutoCloseable {
 
     static final ShardGroupId ID = new ShardGroupId("sg0");
@@ -50,10 +54,33 @@ final class RealGroup implements AutoCloseable {
         this(directory, ports, engineSettings, Durability.DEFAULT);
     }
 
-    RealGroup(Path directory, List<Integer> ports, UnaryOperator<EngineSettings> engineSettings, Durability durability) {
-        List<ReplicaImage> replicas = ports.stream().skip(1).map(port -> new ReplicaImage(new MemberImage("http://127.0.0.1:" + port, null), ReplicaState.STALE)).toList();
-        metadata = new InMemoryGroupMetadata(new ShardGroupImage(ID, new MemberImage("http://127.0.0.1:" + ports.getFirst(), null), new Epoch(1), 1, replicas), durability);
-        for (int port : ports) nodes.add(new RealNode(directory.resolve("node" + port), port, metadata, engineSettings));
+    RealGroup(
+            Path directory,
+            List<Integer> ports,
+            UnaryOperator<EngineSettings> engineSettings,
+            Durability durability) {
+        List<ReplicaImage> replicas =
+                ports.stream()
+                        .skip(1)
+                        .map(
+                                port ->
+                                        new ReplicaImage(
+                                                new MemberImage("http://127.0.0.1:" + port, null),
+                                                ReplicaState.STALE))
+                        .toList();
+        metadata =
+                new InMemoryGroupMetadata(
+                        new ShardGroupImage(
+                                ID,
+                                new MemberImage("http://127.0.0.1:" + ports.getFirst(), null),
+                                new Epoch(1),
+                                1,
+                                replicas),
+                        durability);
+        for (int port : ports) {
+            nodes.add(
+                    new RealNode(directory.resolve("node" + port), port, metadata, engineSettings));
+        }
         for (RealNode node : nodes) {
             node.start();
             metadata.apply(new Command.BindNode(ID, node.uri, node.id()));
@@ -65,7 +92,11 @@ final class RealGroup implements AutoCloseable {
     }
 
     ReplicaState state(RealNode node) {
-        return image().replicas().stream().filter(replica -> replica.member().uri().equals(node.uri)).findFirst().orElseThrow().state();
+        return image().replicas().stream()
+                .filter(replica -> replica.member().uri().equals(node.uri))
+                .findFirst()
+                .orElseThrow()
+                .state();
     }
 
     Fence fence() {
@@ -81,9 +112,21 @@ final class RealGroup implements AutoCloseable {
         ClusterImage cluster = metadata.image();
         ShardGroupImage group = cluster.group(ID);
         return new GroupView(
-                cluster.clusterId(), ID, group.epoch(), cluster.metaEpoch(), group.version(), member(group.primary()),
-                group.replicas().stream().map(replica -> new GroupView.Replica(member(replica.member()), replica.state())).toList(), "",
-                List.of("http://in-memory:1"), cluster.durability());
+                cluster.clusterId(),
+                ID,
+                group.epoch(),
+                cluster.metaEpoch(),
+                group.version(),
+                member(group.primary()),
+                group.replicas().stream()
+                        .map(
+                                replica ->
+                                        new GroupView.Replica(
+                                                member(replica.member()), replica.state()))
+                        .toList(),
+                "",
+                List.of("http://in-memory:1"),
+                cluster.durability());
     }
 
     private static GroupView.Member member(MemberImage member) {
@@ -98,19 +141,51 @@ final class RealGroup implements AutoCloseable {
 
     /** Creates the database and the collection. */
     void createCollection(RealNode primary) {
-        primary.write(fence(), entry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build().toByteString().asReadOnlyByteBuffer())).join();
-        var createCollection = CreateCollection.newBuilder().setDatabase("db").setCollection("c").setCollectionId(COLLECTION.value()).setElementType(Wire.elementType(ElementType.FLOAT32));
-        primary.write(fence(), entry(EntryType.CREATE_COLLECTION, createCollection.build().toByteString().asReadOnlyByteBuffer())).join();
+        primary.write(
+                        fence(),
+                        entry(
+                                EntryType.CREATE_DATABASE,
+                                CreateDatabase.newBuilder()
+                                        .setDatabase("db")
+                                        .build()
+                                        .toByteString()
+                                        .asReadOnlyByteBuffer()))
+                .join();
+        var createCollection =
+                CreateCollection.newBuilder()
+                        .setDatabase("db")
+                        .setCollection("c")
+                        .setCollectionId(COLLECTION.value())
+                        .setElementType(Wire.elementType(ElementType.FLOAT32));
+        primary.write(
+                        fence(),
+                        entry(
+                                EntryType.CREATE_COLLECTION,
+                                createCollection.build().toByteString().asReadOnlyByteBuffer()))
+                .join();
     }
 
     /** Returns an entry that adds rows with ids starting at {@code firstId}. */
     ParsedEntry addRowsEntry(long firstId, int count, int dimension) {
         UUID id = UUID.randomUUID();
-        byte[] writeId = ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+        byte[] writeId =
+                ByteBuffer.allocate(16)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .array();
         var vectors = new float[count][dimension];
         for (int row = 0; row < count; row++) vectors[row][row % dimension] = firstId + row + 1;
-        var batch = new RowBatch(WriteKind.ADD, Vectors.of(vectors), Ids.range(firstId, count), FieldBlock.NONE);
-        return entry(EntryType.WRITE_ROWS, Wire.writeRows(COLLECTION, batch, clock++, writeId).toByteString().asReadOnlyByteBuffer());
+        var batch =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(vectors),
+                        Ids.range(firstId, count),
+                        FieldBlock.NONE);
+        return entry(
+                EntryType.WRITE_ROWS,
+                Wire.writeRows(COLLECTION, batch, clock++, writeId)
+                        .toByteString()
+                        .asReadOnlyByteBuffer());
     }
 
     CompletableFuture<ApplyResult> add(RealNode primary, long id) {

@@ -19,6 +19,11 @@ import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.RealNode;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,17 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the guarantees of a shard group on real nodes. */
 class ReplicationIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final List<RealGroup> groups = new ArrayList<>();
 
@@ -52,11 +53,14 @@ class ReplicationIT {
         int verifiedReplicaWrites = 0;
         for (long id = 0; id < 200; id++) {
             Lsn lsn = group.add(primary, id).join().lsn();
-            // A replica that stalled for a second is out of sync, and the write did not wait for it.
+            // A replica that stalled for a second is out of sync, and the write did not wait for
+            // it.
             assertThat(primary.engine().log().durableLsn()).isGreaterThanOrEqualTo(lsn);
             for (RealNode replica : group.nodes.subList(1, 3)) {
                 if (group.state(replica) != ReplicaState.ACTIVE) continue;
-                assertThat(replica.engine().log().durableLsn()).as(replica.uri).isGreaterThanOrEqualTo(lsn);
+                assertThat(replica.engine().log().durableLsn())
+                        .as(replica.uri)
+                        .isGreaterThanOrEqualTo(lsn);
                 verifiedReplicaWrites++;
             }
         }
@@ -73,18 +77,31 @@ class ReplicationIT {
         primary.dropMessagesTo(replica, true);
         CompletableFuture<ApplyResult> write = group.add(primary, 1);
         CompletableFuture<ReplicaState> stateAtAck = write.thenApply(_ -> group.state(replica));
-        await().atMost(TIMEOUT).until(() -> primary.engine().log().durableLsn().equals(primary.engine().lastLsn()));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                primary.engine()
+                                        .log()
+                                        .durableLsn()
+                                        .equals(primary.engine().lastLsn()));
         await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> !write.isDone());
-        assertThat(primary.ids(RealGroup.COLLECTION)).as("an uncommitted write is not visible").isEmpty();
+        assertThat(primary.ids(RealGroup.COLLECTION))
+                .as("an uncommitted write is not visible")
+                .isEmpty();
 
         group.metadata.unavailable(false);
-        assertThat(stateAtAck.join()).as("the replica's state when the write was acknowledged").isEqualTo(ReplicaState.STALE);
+        assertThat(stateAtAck.join())
+                .as("the replica's state when the write was acknowledged")
+                .isEqualTo(ReplicaState.STALE);
         primary.dropMessagesTo(replica, false);
         awaitAllInSync(group);
         assertConverged(group, 1);
     }
 
-    /** Covers a shutdown in which no other member takes over in time. The metadata is unavailable, so the write can commit only if both members have it. */
+    /**
+     * Covers a shutdown in which no other member takes over in time. The metadata is unavailable,
+     * so the write can commit only if both members have it.
+     */
     @Test
     void writeCommitsAfterPrimaryClosedItsPort() throws InterruptedException {
         RealGroup group = startInSyncGroup(2);
@@ -123,12 +140,17 @@ class ReplicationIT {
         first.stop();
         group.promote(second);
         group.sendAssignment();
-        // The new primary must first reach the third member, and rejects the read if that takes more than a second.
-        await().atMost(TIMEOUT).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(LynseException.class)
+        // The new primary must first reach the third member, and rejects the read if that takes
+        // more than a second.
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(LynseException.class)
                 .untilAsserted(() -> second.awaitReadable(group.fence(), Consistency.DEFAULT));
         assertThat(second.ids(RealGroup.COLLECTION)).hasSize(50);
         group.add(second, 50).join();
-        assertThatThrownBy(() -> second.awaitReadable(before, Consistency.DEFAULT)).isInstanceOf(LynseException.class).hasMessageContaining("epoch");
+        assertThatThrownBy(() -> second.awaitReadable(before, Consistency.DEFAULT))
+                .isInstanceOf(LynseException.class)
+                .hasMessageContaining("epoch");
 
         first.start();
         group.sendAssignment();
@@ -147,7 +169,8 @@ class ReplicationIT {
         group.metadata.unavailable(true);
         first.dropMessagesTo(second, true);
         CompletableFuture<ApplyResult> lost = first.write(old, group.addRowsEntry(100, 1, 2));
-        await().atMost(TIMEOUT).until(() -> first.engine().log().durableLsn().equals(first.engine().lastLsn()));
+        await().atMost(TIMEOUT)
+                .until(() -> first.engine().log().durableLsn().equals(first.engine().lastLsn()));
         group.promote(second); // before the old primary can remove it from the in-sync set
         group.metadata.unavailable(false);
         second.probe(group.view());
@@ -155,8 +178,13 @@ class ReplicationIT {
 
         first.dropMessagesTo(second, false);
         group.sendAssignment();
-        assertThatThrownBy(lost::join).cause()
-                .isInstanceOfSatisfying(LynseException.class, unknown -> assertThat(unknown.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+        assertThatThrownBy(lost::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        unknown ->
+                                assertThat(unknown.error())
+                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
         awaitAllInSync(group);
         assertConverged(group, 5);
     }
@@ -204,8 +232,11 @@ class ReplicationIT {
         primary.stop();
         primary.start();
         group.sendAssignment();
-        assertThatThrownBy(() -> group.add(primary, 1).join()).hasMessageContaining("promoted anew");
-        assertThatThrownBy(() -> primary.awaitReadable(group.fence(), Consistency.DEFAULT)).as("an in-sync replica may have been promoted in the meantime").hasMessageContaining("promoted anew");
+        assertThatThrownBy(() -> group.add(primary, 1).join())
+                .hasMessageContaining("promoted anew");
+        assertThatThrownBy(() -> primary.awaitReadable(group.fence(), Consistency.DEFAULT))
+                .as("an in-sync replica may have been promoted in the meantime")
+                .hasMessageContaining("promoted anew");
         group.promote(primary);
         group.sendAssignment();
         group.add(primary, 1).join();
@@ -235,7 +266,10 @@ class ReplicationIT {
         assertConverged(group, 30);
     }
 
-    /** Both members are down, and the one that lacks writes starts first, so nothing can detect that it is outdated. */
+    /**
+     * Both members are down, and the one that lacks writes starts first, so nothing can detect that
+     * it is outdated.
+     */
     @Test
     void primaryRestoredFromOldBackupYieldsToUpToDateReplica() {
         RealGroup group = startInSyncGroup(2);
@@ -274,7 +308,8 @@ class ReplicationIT {
     void replicatesManyConcurrentWrites() {
         RealGroup group = startInSyncGroup(3);
         RealNode primary = group.nodes.getFirst();
-        List<CompletableFuture<ApplyResult>> writes = LongStream.range(0, 2000).mapToObj(id -> group.add(primary, id)).toList();
+        List<CompletableFuture<ApplyResult>> writes =
+                LongStream.range(0, 2000).mapToObj(id -> group.add(primary, id)).toList();
         writes.forEach(CompletableFuture::join);
         assertConverged(group, 2000);
     }
@@ -299,18 +334,22 @@ class ReplicationIT {
         RealGroup group = startUnassignedGroup(2, new Durability(true, 2));
         RealNode primary = group.nodes.getFirst();
         RealNode replica = group.nodes.getLast();
-        primary.dropMessagesTo(replica, true); // otherwise the replica could join the in-sync set before the write is rejected
+        // Otherwise the replica could join the in-sync set before the write is rejected.
+        primary.dropMessagesTo(replica, true);
         group.sendAssignment();
         Throwable rejected = catchThrowable(() -> group.createCollection(primary));
         assertThat(rejected).hasMessageContaining("has 1 active members, min_active_members is 2");
-        Troubleshooting.assertDocumented("A shard group takes no writes", String.valueOf(rejected.getMessage()));
+        Troubleshooting.assertDocumented(
+                "A shard group takes no writes", String.valueOf(rejected.getMessage()));
         primary.dropMessagesTo(replica, false);
         awaitAllInSync(group);
         group.createCollection(primary);
         primary.dropMessagesTo(replica, true);
         CompletableFuture<ApplyResult> write = group.add(primary, 1);
         await().during(Duration.ofSeconds(3)).atMost(TIMEOUT).until(() -> !write.isDone());
-        assertThat(group.state(replica)).as("the replica stays in the in-sync set, which is at its minimum size").isEqualTo(ReplicaState.ACTIVE);
+        assertThat(group.state(replica))
+                .as("the replica stays in the in-sync set, which is at its minimum size")
+                .isEqualTo(ReplicaState.ACTIVE);
         primary.dropMessagesTo(replica, false);
         write.join();
         assertConverged(group, 1);
@@ -349,22 +388,44 @@ class ReplicationIT {
 
     /** Starts a group whose nodes have not received an assignment yet. */
     private RealGroup startUnassignedGroup(int nodes, Durability durability) {
-        var group = new RealGroup(directory.resolve("group" + groups.size()), FreePorts.find(nodes), settings -> settings, durability);
+        var group =
+                new RealGroup(
+                        directory.resolve("group" + groups.size()),
+                        FreePorts.find(nodes),
+                        settings -> settings,
+                        durability);
         groups.add(group);
         return group;
     }
 
     static void awaitAllInSync(RealGroup group) {
-        await().atMost(TIMEOUT).until(() -> group.image().replicas().stream().allMatch(replica -> replica.state() == ReplicaState.ACTIVE));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                group.image().replicas().stream()
+                                        .allMatch(
+                                                replica -> replica.state() == ReplicaState.ACTIVE));
         group.sendAssignment();
     }
 
-    /** Waits until all members have applied the whole log, and checks that they have the same rows. */
+    /**
+     * Waits until all members have applied the whole log, and checks that they have the same rows.
+     */
     static void assertConverged(RealGroup group, int rows) {
-        Lsn last = group.nodes.stream().map(node -> node.engine().lastLsn()).max(Lsn::compareTo).orElseThrow();
-        await().atMost(TIMEOUT).until(() -> group.nodes.stream().allMatch(node -> RealGroup.hasApplied(node, last)));
+        Lsn last =
+                group.nodes.stream()
+                        .map(node -> node.engine().lastLsn())
+                        .max(Lsn::compareTo)
+                        .orElseThrow();
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                group.nodes.stream()
+                                        .allMatch(node -> RealGroup.hasApplied(node, last)));
         List<String> expected = group.nodes.getFirst().ids(RealGroup.COLLECTION);
         assertThat(expected).hasSize(rows);
-        for (RealNode node : group.nodes) assertThat(node.ids(RealGroup.COLLECTION)).as(node.uri).isEqualTo(expected);
+        for (RealNode node : group.nodes) {
+            assertThat(node.ids(RealGroup.COLLECTION)).as(node.uri).isEqualTo(expected);
+        }
     }
 }

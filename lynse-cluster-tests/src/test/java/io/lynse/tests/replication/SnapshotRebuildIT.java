@@ -19,6 +19,13 @@ import io.lynse.tests.inprocess.RealNode;
 import io.lynse.tests.processes.FileCorruption;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.EntryType;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,21 +35,18 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.util.FileSystemUtils;
 
-/** Tests that a member is rebuilt from a snapshot automatically if it cannot catch up from the primary's log, or if its data is corrupt. */
+/**
+ * Tests that a member is rebuilt from a snapshot automatically if it cannot catch up from the
+ * primary's log, or if its data is corrupt.
+ */
 class SnapshotRebuildIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int BATCH_ROWS = 500;
     private static final int DIMENSION = 1024;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private RealGroup group;
     private RealNode primary;
@@ -51,7 +55,12 @@ class SnapshotRebuildIT {
 
     @BeforeEach
     void start() {
-        group = new RealGroup(directory, FreePorts.find(2), settings -> settings.withRetention(RetentionLimits.DEFAULT.withoutFollowers()));
+        group =
+                new RealGroup(
+                        directory,
+                        FreePorts.find(2),
+                        settings ->
+                                settings.withRetention(RetentionLimits.DEFAULT.withoutFollowers()));
         primary = group.nodes.getFirst();
         replica = group.nodes.getLast();
         group.sendAssignment();
@@ -74,22 +83,30 @@ class SnapshotRebuildIT {
         rows += count;
     }
 
-    /** Writes and checkpoints until the primary has trimmed the entries that the replica needs next. */
+    /**
+     * Writes and checkpoints until the primary has trimmed the entries that the replica needs next.
+     */
     private void trimLogPastReplica() {
         Lsn reached = primary.engine().lastLsn();
-        await().atMost(TIMEOUT).until(() -> {
-            write();
-            primary.engine().checkpoint();
-            return primary.engine().log().firstLsn().compareTo(reached.next()) > 0;
-        });
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> {
+                            write();
+                            primary.engine().checkpoint();
+                            return primary.engine().log().firstLsn().compareTo(reached.next()) > 0;
+                        });
     }
 
     private void assertRebuilt() {
         ReplicationIT.awaitAllInSync(group);
         ReplicationIT.assertConverged(group, rows);
         assertThat(replica.engine().storage().abandonment()).isNull();
-        assertThat(replica.engine().log().firstLsn()).as("the log starts at the snapshot's checkpoint").isGreaterThan(new Lsn(1));
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(replica.directory().resolve("incoming")).doesNotExist());
+        assertThat(replica.engine().log().firstLsn())
+                .as("the log starts at the snapshot's checkpoint")
+                .isGreaterThan(new Lsn(1));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(replica.directory().resolve("incoming")).doesNotExist());
     }
 
     @Test
@@ -98,9 +115,11 @@ class SnapshotRebuildIT {
         trimLogPastReplica();
         assertThat(group.state(replica)).isEqualTo(ReplicaState.STALE);
         var stopWriting = new AtomicBoolean();
-        CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
-            while (!stopWriting.get()) write(1);
-        });
+        CompletableFuture<Void> writing =
+                CompletableFuture.runAsync(
+                        () -> {
+                            while (!stopWriting.get()) write(1);
+                        });
         replica.start();
         group.sendAssignment();
         ReplicationIT.awaitAllInSync(group);
@@ -133,7 +152,11 @@ class SnapshotRebuildIT {
         trimLogPastReplica();
         replica.start();
         group.sendAssignment();
-        await().atMost(TIMEOUT).until(() -> replica.catchUp().phase() == Phase.FETCHING && replica.catchUp().bytesDone() > 0);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                replica.catchUp().phase() == Phase.FETCHING
+                                        && replica.catchUp().bytesDone() > 0);
         replica.stop();
         assertThat(replica.directory().resolve("incoming")).isNotEmptyDirectory();
         write();
@@ -150,14 +173,22 @@ class SnapshotRebuildIT {
         replica.start();
         assertThat(replica.engine().health().unavailableCollections()).isNotEmpty();
         group.sendAssignment();
-        await().atMost(TIMEOUT).until(() -> replica.engine().quarantine() == null && replica.engine().health().unavailableCollections().isEmpty());
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                replica.engine().quarantine() == null
+                                        && replica.engine()
+                                                .health()
+                                                .unavailableCollections()
+                                                .isEmpty());
         assertRebuilt();
     }
 
     /** Disk corruption is silent, so only the background scrub can find it. */
     @Test
     void corruptRowOnReplicaIsDetectedAndRepaired() throws IOException {
-        ReplicationIT.assertConverged(group, rows); // an earlier checkpoint would have no row to corrupt
+        // An earlier checkpoint would have no row to corrupt.
+        ReplicationIT.assertConverged(group, rows);
         replica.engine().checkpoint();
         ReplicatedLog before = replica.engine().log();
         FileCorruption.flipBitInLargestFile(replica.directory().resolve("collections"));
@@ -171,7 +202,8 @@ class SnapshotRebuildIT {
         primary.engine().checkpoint();
         ReplicatedLog before = primary.engine().log();
         FileCorruption.flipBitInLargestFile(primary.directory().resolve("collections"));
-        await().atMost(TIMEOUT).until(() -> primary.probe(group.view()).integrity() == DataIntegrity.DAMAGED);
+        await().atMost(TIMEOUT)
+                .until(() -> primary.probe(group.view()).integrity() == DataIntegrity.DAMAGED);
         ReplicationIT.awaitAllInSync(group);
         group.promote(replica);
         group.sendAssignment();
@@ -185,7 +217,8 @@ class SnapshotRebuildIT {
     }
 
     private ByteBuffer vectors(RealNode node) {
-        Rows all = node.engine().read(RealGroup.COLLECTION, new RowSelection.Head(rows), true, false);
+        Rows all =
+                node.engine().read(RealGroup.COLLECTION, new RowSelection.Head(rows), true, false);
         assertThat(all.ids().size()).isEqualTo(rows);
         return all.vectors().data();
     }
@@ -207,11 +240,18 @@ class SnapshotRebuildIT {
         replica.start();
         group.metadata.apply(new Command.BindNode(RealGroup.ID, replica.uri, replica.id()));
         group.sendAssignment();
-        await().atMost(TIMEOUT).until(() -> replica.catchUp().trouble().contains("cannot give its files"));
+        await().atMost(TIMEOUT)
+                .until(() -> replica.catchUp().trouble().contains("cannot give its files"));
         assertThat(primary.probe(null).leads()).isTrue();
 
-        var drop = DropCollection.newBuilder().setCollectionId(RealGroup.COLLECTION.value()).build();
-        primary.write(group.fence(), RealGroup.entry(EntryType.DROP_COLLECTION, drop.toByteString().asReadOnlyByteBuffer())).join();
+        var drop =
+                DropCollection.newBuilder().setCollectionId(RealGroup.COLLECTION.value()).build();
+        primary.write(
+                        group.fence(),
+                        RealGroup.entry(
+                                EntryType.DROP_COLLECTION,
+                                drop.toByteString().asReadOnlyByteBuffer()))
+                .join();
         ReplicationIT.awaitAllInSync(group);
         assertThat(primary.probe(null).integrity()).isEqualTo(DataIntegrity.WHOLE);
         assertThat(primary.engine().storage().abandonment()).isNull();

@@ -1,16 +1,21 @@
 package io.lynse.tests.simulation;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Partitions one coordinator, preferably the leader, from nodes of one group that all other coordinators can reach. The partition is one-way or two-way. */
+import java.util.List;
+
+/**
+ * Partitions one coordinator, preferably the leader, from nodes of one group that all other
+ * coordinators can reach. The partition is one-way or two-way.
+ */
 final class CoordinatorIsolation {
 
     private final Simulation simulation;
     private final World world;
     private final RandomSource random;
     private final List<SimCoordinator> coordinators;
-    private @Nullable String permanentlyIsolated; // stays partitioned when earlier temporary partitions are healed
+    // Stays partitioned when earlier temporary partitions are healed.
+    private @Nullable String permanentlyIsolated;
 
     CoordinatorIsolation(Simulation simulation, List<SimCoordinator> coordinators) {
         this.simulation = simulation;
@@ -24,16 +29,21 @@ final class CoordinatorIsolation {
         String isolated = chooseCoordinator();
         List<SimNode> from = random.chance(0.5) ? List.of(primary) : primary.group.nodes;
         partition(isolated, from);
-        world.schedule(duration, () -> {
-            if (isolated.equals(permanentlyIsolated)) return;
-            for (SimNode node : from) {
-                simulation.network.heal(isolated, node.address);
-                simulation.network.heal(node.address, isolated);
-            }
-        });
+        world.schedule(
+                duration,
+                () -> {
+                    if (isolated.equals(permanentlyIsolated)) return;
+                    for (SimNode node : from) {
+                        simulation.network.heal(isolated, node.address);
+                        simulation.network.heal(node.address, isolated);
+                    }
+                });
     }
 
-    /** Permanently partitions the coordinator from the group, and restarts the primary so that it needs a new epoch. */
+    /**
+     * Permanently partitions the coordinator from the group, and restarts the primary so that it
+     * needs a new epoch.
+     */
     void isolatePermanently(SimNode primary) {
         permanentlyIsolated = chooseCoordinator();
         partition(permanentlyIsolated, primary.group.nodes);
@@ -47,11 +57,19 @@ final class CoordinatorIsolation {
             if (direction != 1) simulation.network.cut(node.address, isolated);
             if (direction != 0) simulation.network.cut(isolated, node.address);
         }
-        world.trace(44, () -> isolated + " alone does not reach " + from.stream().map(node -> node.address).toList() + ", way " + direction);
+        world.trace(
+                44,
+                () ->
+                        isolated
+                                + " alone does not reach "
+                                + from.stream().map(node -> node.address).toList()
+                                + ", way "
+                                + direction);
     }
 
     private String chooseCoordinator() {
         SimCoordinator leader = simulation.leader();
-        return (leader != null ? leader : coordinators.get(random.below(coordinators.size()))).address;
+        return (leader != null ? leader : coordinators.get(random.below(coordinators.size())))
+                .address;
     }
 }

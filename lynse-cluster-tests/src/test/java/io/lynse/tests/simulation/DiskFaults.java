@@ -2,12 +2,19 @@ package io.lynse.tests.simulation;
 
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.PersistentState;
+
 import java.util.List;
 
-/** Injects disk faults. It never destroys the last disk with all committed writes, because no guarantee covers that. */
+/**
+ * Injects disk faults. It never destroys the last disk with all committed writes, because no
+ * guarantee covers that.
+ */
 final class DiskFaults {
 
-    /** Restoring a disk takes longer than any probe result or metadata command about the node stays in flight. */
+    /**
+     * Restoring a disk takes longer than any probe result or metadata command about the node stays
+     * in flight.
+     */
     static final long RESTORE_TIME = 5 * World.SECOND;
 
     private final Simulation simulation;
@@ -25,7 +32,10 @@ final class DiskFaults {
         faults.schedule(duration, () -> node.slowDisk(false));
     }
 
-    /** Makes an fsync fail. The disk's content after the previous fsync is then unknown, and the process is restarted later. */
+    /**
+     * Makes an fsync fail. The disk's content after the previous fsync is then unknown, and the
+     * process is restarted later.
+     */
     void failFsync(SimNode node, long duration) {
         if (!node.isUp()) return;
         node.failDisk();
@@ -53,67 +63,112 @@ final class DiskFaults {
     void restore(SimNode node, long duration, Others others) {
         if (node.disk.rebuildMark() != null) return;
         SimDisk copy = node.disk.copy();
-        if (others != Others.KEEP_RUNNING) faults.schedule(others == Others.STOP_EARLIER ? duration / 2 : duration, () -> stopOthers(node));
-        faults.schedule(duration, () -> {
-            if (!node.isUp()) return;
-            node.crash();
-            int starts = node.starts();
-            faults.schedule(RESTORE_TIME, () -> {
-                if (node.starts() != starts) return;
-                swapIn(node, copy, duration);
-                node.start();
-            });
-        });
+        if (others != Others.KEEP_RUNNING) {
+            faults.schedule(
+                    others == Others.STOP_EARLIER ? duration / 2 : duration,
+                    () -> stopOthers(node));
+        }
+        faults.schedule(
+                duration,
+                () -> {
+                    if (!node.isUp()) return;
+                    node.crash();
+                    int starts = node.starts();
+                    faults.schedule(
+                            RESTORE_TIME,
+                            () -> {
+                                if (node.starts() != starts) return;
+                                swapIn(node, copy, duration);
+                                node.start();
+                            });
+                });
     }
 
     private void stopOthers(SimNode node) {
         for (SimNode other : node.group.nodes) {
-            if (other != node) faults.crashFor(other, RESTORE_TIME + node.random.between(0, 3 * World.SECOND));
+            if (other != node) {
+                faults.crashFor(other, RESTORE_TIME + node.random.between(0, 3 * World.SECOND));
+            }
         }
     }
 
-    /** Replaces the disk if the product guarantees detection: another in-sync member has the lost writes, or the floor LSN reveals them. */
+    /**
+     * Replaces the disk if the product guarantees detection: another in-sync member has the lost
+     * writes, or the floor LSN reveals them.
+     */
     private void swapIn(SimNode node, SimDisk copy, long duration) {
         SimDisk current = node.disk;
-        // A copy from an earlier epoch has lost its fence, and two old copies can act as each other's witness (docs/internals/replication.md).
-        boolean sameFence = copy.state.seenEpoch().equals(current.state.seenEpoch()) && copy.state.ledEpoch().equals(current.state.ledEpoch());
-        if (!copy.node.equals(current.node) || !sameFence || node.group.nodes.stream().anyMatch(member -> member.disk.isRolledBack())) return;
+        // A copy from an earlier epoch has lost its fence, and two old copies can act as each
+        // other's witness (docs/internals/replication.md).
+        boolean sameFence =
+                copy.state.seenEpoch().equals(current.state.seenEpoch())
+                        && copy.state.ledEpoch().equals(current.state.ledEpoch());
+        if (!copy.node.equals(current.node)
+                || !sameFence
+                || node.group.nodes.stream().anyMatch(member -> member.disk.isRolledBack())) {
+            return;
+        }
         boolean hasIntactPeer = node.group.hasIntactPeer(node);
         boolean isPrimary = node.identity().equals(node.group.image().primary());
-        boolean belowFloor = isPrimary && current.isIntact() && copy.last() < node.group.image().floor().value();
+        boolean belowFloor =
+                isPrimary && current.isIntact() && copy.last() < node.group.image().floor().value();
         if (!hasIntactPeer && !belowFloor) return;
         node.replaceDisk(copy, true);
         simulation.world.counts.copiedDisks++;
         if (isPrimary) simulation.world.counts.restoredPrimaries++;
-        if (!hasIntactPeer) faults.schedule(World.SECOND + duration / 2, () -> restoreCurrentDisk(node, copy, current));
+        if (!hasIntactPeer) {
+            faults.schedule(
+                    World.SECOND + duration / 2, () -> restoreCurrentDisk(node, copy, current));
+        }
     }
 
     /** Restores the current disk, as an operator would while the group is blocked. */
     private void restoreCurrentDisk(SimNode node, SimDisk copy, SimDisk current) {
-        if (node.disk != copy || !copy.isRolledBack() || !node.identity().equals(node.group.image().primary())) return;
+        if (node.disk != copy
+                || !copy.isRolledBack()
+                || !node.identity().equals(node.group.image().primary())) {
+            return;
+        }
         node.crash();
         current.state = copy.state;
         node.replaceDisk(current, false);
         node.start();
     }
 
-    /** Starts the node on a copy of another node's disk, and thus with that node's identity. An operator intervenes later. */
+    /**
+     * Starts the node on a copy of another node's disk, and thus with that node's identity. An
+     * operator intervenes later.
+     */
     void startOnCopyOf(SimNode node, SimNode from, long duration) {
-        // If that identity has run at this address, its disk is an old copy of that member: see restore.
-        if (node == from || node.hasHeld(from.disk.node) || !from.hasOwnDisk() || from.disk.rebuildMark() != null || !node.group.hasIntactPeer(node)) return;
+        // If that identity has run at this address, its disk is an old copy of that member: see
+        // restore.
+        if (node == from
+                || node.hasHeld(from.disk.node)
+                || !from.hasOwnDisk()
+                || from.disk.rebuildMark() != null
+                || !node.group.hasIntactPeer(node)) {
+            return;
+        }
         NodeId next = node.nextId();
         node.crash();
         node.replaceDisk(from.disk.copy(), false);
         simulation.world.counts.copiedDisks++;
         faults.restartLater(node);
-        faults.schedule(World.SECOND + duration, () -> {
-            if (node.hasOwnDisk()) return; // wiped in the meantime
-            PersistentState.Assignment assignment = node.disk.state.assignment();
-            boolean ofThisGroup = assignment != null && assignment.view().group().equals(node.group.id); // check the current disk, which may be a different copy by now
-            node.crash();
-            if (ofThisGroup) node.adoptCopy(next);
-            else node.wipe();
-            faults.restartLater(node);
-        });
+        faults.schedule(
+                World.SECOND + duration,
+                () -> {
+                    if (node.hasOwnDisk()) return; // wiped in the meantime
+                    PersistentState.Assignment assignment = node.disk.state.assignment();
+                    // Check the current disk, which may be a different copy by now.
+                    boolean ofThisGroup =
+                            assignment != null && assignment.view().group().equals(node.group.id);
+                    node.crash();
+                    if (ofThisGroup) {
+                        node.adoptCopy(next);
+                    } else {
+                        node.wipe();
+                    }
+                    faults.restartLater(node);
+                });
     }
 }

@@ -4,7 +4,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Checks that divergence is detected within a bounded number of checksum entries. An entry counts only if a divergent member and a correct member reached it at about the same time, so that their checksums could be compared. */
+/**
+ * Checks that divergence is detected within a bounded number of checksum entries. An entry counts
+ * only if a divergent member and a correct member reached it at about the same time, so that their
+ * checksums could be compared.
+ */
 final class DivergenceDetectionCheck {
 
     private static final int MISSED_ENTRIES_MAX = 8;
@@ -22,15 +26,27 @@ final class DivergenceDetectionCheck {
 
     void onChecksum(SimNode node, long lsn, boolean correct) {
         Map<SimNode, ChecksumEvent> events = byLsn.computeIfAbsent(lsn, _ -> new LinkedHashMap<>());
-        if (events.put(node, new ChecksumEvent(world.now(), correct)) != null) return; // a repeated checksum after a restart
+        // A repeated checksum after a restart.
+        if (events.put(node, new ChecksumEvent(world.now(), correct)) != null) return;
         if (correct) missed.remove(node);
-        events.forEach((other, event) -> {
-            if (event.correct == correct || world.now() - event.at > COMPARISON_WINDOW) return;
-            SimNode divergent = correct ? other : node;
-            int entries = missed.merge(divergent, 1, Integer::sum);
-            world.counts.maxMissedChecksums = Math.max(world.counts.maxMissedChecksums, entries);
-            if (entries > MISSED_ENTRIES_MAX) throw new Violation("divergence is detected in time", divergent.address + " has been divergent for " + entries + " checksum entries");
-        });
+        events.forEach(
+                (other, event) -> {
+                    if (event.correct == correct || world.now() - event.at > COMPARISON_WINDOW) {
+                        return;
+                    }
+                    SimNode divergent = correct ? other : node;
+                    int entries = missed.merge(divergent, 1, Integer::sum);
+                    world.counts.maxMissedChecksums =
+                            Math.max(world.counts.maxMissedChecksums, entries);
+                    if (entries > MISSED_ENTRIES_MAX) {
+                        throw new Violation(
+                                "divergence is detected in time",
+                                divergent.address
+                                        + " has been divergent for "
+                                        + entries
+                                        + " checksum entries");
+                    }
+                });
     }
 
     /** Records that the node's corruption is being repaired. */

@@ -1,6 +1,9 @@
 package io.lynse.tests.simulation;
 
 import io.lynse.model.cluster.Epoch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,9 +12,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** One history of a group: its committed entries, in order. A group has a single history until an operator force-promotes a member that lacks part of it. */
+/**
+ * One history of a group: its committed entries, in order. A group has a single history until an
+ * operator force-promotes a member that lacks part of it.
+ */
 final class HistoryBranch {
 
     private static final long DELETED = Long.MIN_VALUE;
@@ -20,8 +25,10 @@ final class HistoryBranch {
     private final long inherited;
     private final List<SimEntry> committed = new ArrayList<>();
     private final SimRows rows = new SimRows();
-    private final Map<Integer, TreeMap<Long, Long>> versions = new HashMap<>(); // key -> LSN -> value, or DELETED
-    private final Set<Long> writtenValues = new HashSet<>(); // each value belongs to exactly one request
+    // Key -> LSN -> value, or DELETED.
+    private final Map<Integer, TreeMap<Long, Long>> versions = new HashMap<>();
+    // Each value belongs to exactly one request.
+    private final Set<Long> writtenValues = new HashSet<>();
 
     /**
      * Creates a branch.
@@ -38,7 +45,10 @@ final class HistoryBranch {
         return since;
     }
 
-    /** Returns the number of entries that this branch shares with the previous one. They were on disk when it started, and must never be lost. */
+    /**
+     * Returns the number of entries that this branch shares with the previous one. They were on
+     * disk when it started, and must never be lost.
+     */
     long inherited() {
         return inherited;
     }
@@ -62,7 +72,10 @@ final class HistoryBranch {
     /** Returns the longest prefix of this branch that is durable on the disk. */
     List<SimEntry> commonPrefix(SimDisk disk) {
         int shared = 0;
-        while (shared < Math.min(size(), disk.durable()) && disk.entry(shared + 1).isSameAs(entry(shared + 1))) shared++;
+        while (shared < Math.min(size(), disk.durable())
+                && disk.entry(shared + 1).isSameAs(entry(shared + 1))) {
+            shared++;
+        }
         return committed.subList(0, shared);
     }
 
@@ -71,10 +84,19 @@ final class HistoryBranch {
         long lsn = size();
         if (entry.isChecksum()) return;
         SimEntry.Done outcome = rows.apply(lsn, entry);
-        boolean wrote = outcome.done() && entry.change().kind() != SimEntry.Kind.DELETE && Objects.requireNonNull(rows.results().get(entry.writeId())).lsn().value() == lsn;
-        if (wrote && !writtenValues.add(entry.change().value())) throw new Violation("a write is applied at most once", entry + " at " + lsn + " is applied for the second time");
+        boolean wrote =
+                outcome.done()
+                        && entry.change().kind() != SimEntry.Kind.DELETE
+                        && Objects.requireNonNull(rows.results().get(entry.writeId())).lsn().value()
+                                == lsn;
+        if (wrote && !writtenValues.add(entry.change().value())) {
+            throw new Violation(
+                    "a write is applied at most once",
+                    entry + " at " + lsn + " is applied for the second time");
+        }
         Long value = rows.value(entry.change().key());
-        versions.computeIfAbsent(entry.change().key(), _ -> new TreeMap<>()).put(lsn, value == null ? DELETED : value);
+        versions.computeIfAbsent(entry.change().key(), _ -> new TreeMap<>())
+                .put(lsn, value == null ? DELETED : value);
     }
 
     /** Returns the value of a row as of an LSN, or null if the row did not exist. */

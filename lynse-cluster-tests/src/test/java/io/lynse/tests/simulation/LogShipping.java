@@ -5,11 +5,14 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Streams a primary's log entries to its followers in frames, starting at each stream's position. */
+/**
+ * Streams a primary's log entries to its followers in frames, starting at each stream's position.
+ */
 final class LogShipping {
 
     private record Cursor(Fence fence, long stream, long next) {}
@@ -45,10 +48,20 @@ final class LogShipping {
         for (; node.disk.has(next); next++) {
             SimEntry entry = node.disk.entry(next);
             for (int index = 0; index < entry.frames(); index++) {
-                var frame = new Frame(cursor.fence, cursor.stream, new Lsn(next), entry.epoch(), index, index == entry.frames() - 1,
-                        entry.sentId(), entry.change(), leading.committed());
+                var frame =
+                        new Frame(
+                                cursor.fence,
+                                cursor.stream,
+                                new Lsn(next),
+                                entry.epoch(),
+                                index,
+                                index == entry.frames() - 1,
+                                entry.sentId(),
+                                entry.change(),
+                                leading.committed());
                 MemberImage from = node.identity();
-                simulation.sendToNode(node.address, to.uri(), receiver -> receiver.receive(from, frame));
+                simulation.sendToNode(
+                        node.address, to.uri(), receiver -> receiver.receive(from, frame));
             }
         }
         cursors.put(to, new Cursor(cursor.fence, cursor.stream, next));

@@ -5,6 +5,9 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.replication.MemberCore;
 import io.lynse.shard.replication.RequestKey;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,21 +16,27 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The reference model of one shard group. It records everything that is committed and acknowledged, and checks the invariants after every event.
+ * The reference model of one shard group. It records everything that is committed and acknowledged,
+ * and checks the invariants after every event.
  *
- * <p>A forced promotion may lose acknowledged writes, and the oracle tracks which ones. These are the writes that are not on the chosen member's disk when it becomes the primary, and those acknowledged later by members that do not know of the promotion. Each forced promotion starts a new {@link HistoryBranch} of history.
+ * <p>A forced promotion may lose acknowledged writes, and the oracle tracks which ones. These are
+ * the writes that are not on the chosen member's disk when it becomes the primary, and those
+ * acknowledged later by members that do not know of the promotion. Each forced promotion starts a
+ * new {@link HistoryBranch} of history.
  */
 final class Oracle {
 
     private final int minActive;
     private final CorruptionChecks corruptionChecks;
     private final World.Counts counts;
-    private final List<HistoryBranch> branches = new ArrayList<>(); // the last one is the current history
-    private final TreeSet<Epoch> forcedEpochs = new TreeSet<>(); // the epochs that start a new branch
-    private @Nullable Epoch confirmedForcedEpoch; // the epoch of a forced promotion that all members have confirmed
+    // The last one is the current history.
+    private final List<HistoryBranch> branches = new ArrayList<>();
+    // The epochs that start a new branch.
+    private final TreeSet<Epoch> forcedEpochs = new TreeSet<>();
+    // The epoch of a forced promotion that all members have confirmed.
+    private @Nullable Epoch confirmedForcedEpoch;
     private final Map<Epoch, String> committedBy = new HashMap<>();
     private final Map<RequestKey, Long> acknowledged = new HashMap<>();
     private final Set<RequestKey> rejectedWrites = new HashSet<>();
@@ -68,12 +77,18 @@ final class Oracle {
         forcedEpochs.add(epoch);
     }
 
-    /** Records that the forced promotion was reported to the operator as confirmed by every member. No older epoch may commit afterwards. */
+    /**
+     * Records that the forced promotion was reported to the operator as confirmed by every member.
+     * No older epoch may commit afterwards.
+     */
     void onForcedPromotionConfirmed(Epoch epoch) {
         confirmedForcedEpoch = epoch;
     }
 
-    /** Returns the branch that an epoch continues. A new branch starts from the log of its first primary. */
+    /**
+     * Returns the branch that an epoch continues. A new branch starts from the log of its first
+     * primary.
+     */
     private HistoryBranch branch(Epoch epoch, SimNode leading) {
         Epoch root = Objects.requireNonNull(forcedEpochs.floor(epoch));
         for (HistoryBranch branch : branches) if (branch.since().equals(root)) return branch;
@@ -92,7 +107,10 @@ final class Oracle {
         return newBranch;
     }
 
-    /** Returns whether a force-promoted member has not become the primary yet. Until it has, the content of its branch is unknown. */
+    /**
+     * Returns whether a force-promoted member has not become the primary yet. Until it has, the
+     * content of its branch is unknown.
+     */
     private boolean awaitsForcedPrimary() {
         return !forcedEpochs.last().equals(currentBranch().since());
     }
@@ -111,20 +129,42 @@ final class Oracle {
         long upTo = leading.committed().value();
         if (upTo > branch.size()) {
             String committer = committedBy.putIfAbsent(leading.epoch(), node.address);
-            if (committer != null && !committer.equals(node.address)) throw new Violation("one committing primary per epoch", node.address + " and " + committer + " in epoch " + leading.epoch());
-            if (confirmedForcedEpoch != null && leading.epoch().compareTo(confirmedForcedEpoch) < 0) {
-                throw new Violation("no older epoch commits after a confirmed forced promotion", node.address + " commits in epoch " + leading.epoch() + ", but all members confirmed epoch " + confirmedForcedEpoch);
+            if (committer != null && !committer.equals(node.address)) {
+                throw new Violation(
+                        "one committing primary per epoch",
+                        node.address + " and " + committer + " in epoch " + leading.epoch());
+            }
+            if (confirmedForcedEpoch != null
+                    && leading.epoch().compareTo(confirmedForcedEpoch) < 0) {
+                throw new Violation(
+                        "no older epoch commits after a confirmed forced promotion",
+                        node.address
+                                + " commits in epoch "
+                                + leading.epoch()
+                                + ", but all members confirmed epoch "
+                                + confirmedForcedEpoch);
             }
         }
         for (long lsn = branch.size() + 1; lsn <= upTo; lsn++) {
-            if (leading.members().size() < minActive && node.disk.entry(lsn).epoch().equals(leading.epoch())) {
-                throw new Violation("a commit needs min_active_members", lsn + " is committed by " + leading.members());
+            if (leading.members().size() < minActive
+                    && node.disk.entry(lsn).epoch().equals(leading.epoch())) {
+                throw new Violation(
+                        "a commit needs min_active_members",
+                        lsn + " is committed by " + leading.members());
             }
             commit(branch, node.disk.entry(lsn));
         }
         for (long lsn = Math.max(1, upTo - 2); lsn <= upTo; lsn++) {
             if (lsn >= node.disk.first() && !branch.has(lsn, node.disk.entry(lsn))) {
-                throw new Violation("no conflicting commits", node.address + " commits " + node.disk.entry(lsn) + " at " + lsn + ", but the committed entry is " + branch.entry(lsn));
+                throw new Violation(
+                        "no conflicting commits",
+                        node.address
+                                + " commits "
+                                + node.disk.entry(lsn)
+                                + " at "
+                                + lsn
+                                + ", but the committed entry is "
+                                + branch.entry(lsn));
             }
         }
     }
@@ -132,21 +172,46 @@ final class Oracle {
     private void commit(HistoryBranch branch, SimEntry entry) {
         branch.commit(entry);
         if (entry.isChecksum()) {
-            if (branch == currentBranch()) corruptionChecks.onChecksumCommitted(branch.size(), branch.rows());
+            if (branch == currentBranch()) {
+                corruptionChecks.onChecksumCommitted(branch.size(), branch.rows());
+            }
         } else if (rejectedWrites.contains(entry.writeId())) {
-            throw new Violation("a rejected write is never committed", entry + " at " + branch.size());
+            throw new Violation(
+                    "a rejected write is never committed", entry + " at " + branch.size());
         }
     }
 
     void onApply(SimNode node, long lsn, SimEntry entry) {
         if (branches.stream().anyMatch(branch -> branch.has(lsn, entry))) return;
         HistoryBranch branch = currentBranch();
-        if (lsn > branch.size()) throw new Violation("only committed entries are applied", node.address + " applies " + entry + " at " + lsn + ", but the last committed LSN is " + branch.size());
-        throw new Violation("applied prefixes agree", node.address + " applies " + entry + " at " + lsn + ", but the committed entry is " + branch.entry(lsn));
+        if (lsn > branch.size()) {
+            throw new Violation(
+                    "only committed entries are applied",
+                    node.address
+                            + " applies "
+                            + entry
+                            + " at "
+                            + lsn
+                            + ", but the last committed LSN is "
+                            + branch.size());
+        }
+        throw new Violation(
+                "applied prefixes agree",
+                node.address
+                        + " applies "
+                        + entry
+                        + " at "
+                        + lsn
+                        + ", but the committed entry is "
+                        + branch.entry(lsn));
     }
 
     void onTruncate(SimNode node, long from) {
-        if (from <= node.applied()) throw new Violation("applied entries are never truncated", node.address + " truncates from " + from + ", applied " + node.applied());
+        if (from <= node.applied()) {
+            throw new Violation(
+                    "applied entries are never truncated",
+                    node.address + " truncates from " + from + ", applied " + node.applied());
+        }
     }
 
     /**
@@ -155,11 +220,29 @@ final class Oracle {
      * @param value the value that the request wrote, which is unique to it
      */
     void acknowledged(RequestKey id, long value, long lsn, boolean done) {
-        HistoryBranch branch = branches.reversed().stream().filter(candidate -> lsn <= candidate.size() && candidate.entry(lsn).change().value() == value).findFirst().orElse(null);
-        if (branch == null) throw new Violation("an acknowledged write is committed", id + " at " + lsn + (lsn <= currentBranch().size() ? " is " + currentBranch().entry(lsn) : ""));
+        HistoryBranch branch =
+                branches.reversed().stream()
+                        .filter(
+                                candidate ->
+                                        lsn <= candidate.size()
+                                                && candidate.entry(lsn).change().value() == value)
+                        .findFirst()
+                        .orElse(null);
+        if (branch == null) {
+            throw new Violation(
+                    "an acknowledged write is committed",
+                    id
+                            + " at "
+                            + lsn
+                            + (lsn <= currentBranch().size()
+                                    ? " is " + currentBranch().entry(lsn)
+                                    : ""));
+        }
         SimEntry entry = branch.entry(lsn);
         var cachedResult = Objects.requireNonNull(branch.rows().results().get(entry.writeId()));
-        if (((SimEntry.Done) cachedResult.outcome()).done() != done) throw new Violation("a retry returns the original result", id + " at " + lsn);
+        if (((SimEntry.Done) cachedResult.outcome()).done() != done) {
+            throw new Violation("a retry returns the original result", id + " at " + lsn);
+        }
         if (branch != currentBranch()) {
             counts.writesLostByForcedPromotion++;
             return;
@@ -171,32 +254,51 @@ final class Oracle {
     void onRejected(RequestKey id) {
         rejectedWrites.add(id);
         for (HistoryBranch branch : branches) {
-            if (branch.rows().results().containsKey(id)) throw new Violation("a rejected write is never committed", id + " is committed");
-        }
-    }
-
-    /** Checks that every in-sync member that still has its original disk has every acknowledged write. */
-    void checkInSyncMembers(ShardGroupImage group, java.util.function.Function<MemberImage, @Nullable SimNode> nodes) {
-        if (acknowledgedMax == 0 || awaitsForcedPrimary()) return;
-        for (MemberImage member : group.activeMembers()) {
-            SimNode node = nodes.apply(member);
-            if (node == null || !node.identity().equals(member)) continue; // wiped, so it has a new identity
-            if (corruptionChecks.isExempt(member)) continue;
-            SimDisk disk = node.disk;
-            if (disk.isRolledBack()) disk.markCurrentIfCaughtUp(hasCommitted(disk));
-            if (!disk.isRolledBack() && !hasUpTo(acknowledgedMax, disk)) {
-                throw new Violation("in-sync members have every acknowledged write", member + " is in sync but has " + disk.durable() + " of " + acknowledgedMax + " acknowledged");
+            if (branch.rows().results().containsKey(id)) {
+                throw new Violation("a rejected write is never committed", id + " is committed");
             }
         }
     }
 
-    /** Returns whether the disk has every committed write, including those whose acknowledgement is still in flight. */
+    /**
+     * Checks that every in-sync member that still has its original disk has every acknowledged
+     * write.
+     */
+    void checkInSyncMembers(
+            ShardGroupImage group,
+            java.util.function.Function<MemberImage, @Nullable SimNode> nodes) {
+        if (acknowledgedMax == 0 || awaitsForcedPrimary()) return;
+        for (MemberImage member : group.activeMembers()) {
+            SimNode node = nodes.apply(member);
+            // Wiped, so it has a new identity.
+            if (node == null || !node.identity().equals(member)) continue;
+            if (corruptionChecks.isExempt(member)) continue;
+            SimDisk disk = node.disk;
+            if (disk.isRolledBack()) disk.markCurrentIfCaughtUp(hasCommitted(disk));
+            if (!disk.isRolledBack() && !hasUpTo(acknowledgedMax, disk)) {
+                throw new Violation(
+                        "in-sync members have every acknowledged write",
+                        member
+                                + " is in sync but has "
+                                + disk.durable()
+                                + " of "
+                                + acknowledgedMax
+                                + " acknowledged");
+            }
+        }
+    }
+
+    /**
+     * Returns whether the disk has every committed write, including those whose acknowledgement is
+     * still in flight.
+     */
     boolean hasCommitted(SimDisk disk) {
         return hasUpTo(currentBranch().size(), disk);
     }
 
     private boolean hasUpTo(long lsn, SimDisk disk) {
-        return disk.durable() >= lsn && (lsn < Math.max(1, disk.first()) || currentBranch().has(lsn, disk.entry(lsn)));
+        return disk.durable() >= lsn
+                && (lsn < Math.max(1, disk.first()) || currentBranch().has(lsn, disk.entry(lsn)));
     }
 
     /**
@@ -206,7 +308,14 @@ final class Oracle {
      */
     void onStreamStart(MemberImage member, boolean counted, long keep, long committedLsn) {
         if (counted && keep < committedLsn) {
-            throw new Violation("a disk that lost committed entries is detected", member + " counts as in sync but has " + keep + " of " + committedLsn + " committed");
+            throw new Violation(
+                    "a disk that lost committed entries is detected",
+                    member
+                            + " counts as in sync but has "
+                            + keep
+                            + " of "
+                            + committedLsn
+                            + " committed");
         }
     }
 
@@ -217,7 +326,9 @@ final class Oracle {
         /** The read saw everything that was acknowledged before it began. */
         CURRENT,
         STALE,
-        /** The read saw another branch, on a member that has not yet followed a forced promotion. */
+        /**
+         * The read saw another branch, on a member that has not yet followed a forced promotion.
+         */
         LOST_BRANCH
     }
 
@@ -230,41 +341,78 @@ final class Oracle {
     Freshness checkRead(int key, long applied, @Nullable Long value, long epoch, ReadStart start) {
         HistoryBranch currentBranch = currentBranch();
         long atLeast = start.acknowledged;
-        for (HistoryBranch branch : branches.subList(Math.min(start.branches, branches.size()), branches.size())) atLeast = Math.min(atLeast, branch.inherited());
-        // The member is on another branch: it does not know of a forced promotion, or was chosen by one and is not the primary yet.
+        for (HistoryBranch branch :
+                branches.subList(Math.min(start.branches, branches.size()), branches.size())) {
+            atLeast = Math.min(atLeast, branch.inherited());
+        }
+        // The member is on another branch: it does not know of a forced promotion, or was chosen by
+        // one and is not the primary yet.
         boolean onOtherBranch = !currentBranch.since().equals(forcedEpochs.floor(new Epoch(epoch)));
-        if (onOtherBranch && branches.stream().anyMatch(branch -> applied <= branch.size() && Objects.equals(branch.value(key, applied), value))) return Freshness.LOST_BRANCH;
-        if (applied > currentBranch.size()) throw new Violation("reads see only committed writes", "LSN " + applied);
+        if (onOtherBranch
+                && branches.stream()
+                        .anyMatch(
+                                branch ->
+                                        applied <= branch.size()
+                                                && Objects.equals(
+                                                        branch.value(key, applied), value))) {
+            return Freshness.LOST_BRANCH;
+        }
+        if (applied > currentBranch.size()) {
+            throw new Violation("reads see only committed writes", "LSN " + applied);
+        }
         Long expected = currentBranch.value(key, applied);
-        if (!Objects.equals(expected, value)) throw new Violation("a read matches the state at its LSN", "key " + key + " at " + applied + " is " + value + ", not " + expected);
+        if (!Objects.equals(expected, value)) {
+            throw new Violation(
+                    "a read matches the state at its LSN",
+                    "key " + key + " at " + applied + " is " + value + ", not " + expected);
+        }
         return applied < atLeast ? Freshness.STALE : Freshness.CURRENT;
     }
 
     // ---- final checks
 
     boolean allApplied(List<SimNode> nodes) {
-        return nodes.stream().allMatch(node -> node.isUp() && node.applied() == currentBranch().size());
+        return nodes.stream()
+                .allMatch(node -> node.isUp() && node.applied() == currentBranch().size());
     }
 
     /**
-     * Checks that all members have the committed rows, after all faults have ended and the cluster is idle.
+     * Checks that all members have the committed rows, after all faults have ended and the cluster
+     * is idle.
      *
-     * @return whether all members share a corrupt row with a valid checksum, which was replicated before it could be detected
+     * @return whether all members share a corrupt row with a valid checksum, which was replicated
+     *     before it could be detected
      */
     boolean checkFinalState(List<SimNode> nodes) {
         HistoryBranch branch = currentBranch();
         SimRows firstRows = nodes.getFirst().rows();
         for (SimNode node : nodes) {
-            if (node.rows().hasDetectableCorruption() || !node.rows().sameCorruption(firstRows)) throw new Violation("corruption is repaired", node.address + ": " + node.rows());
+            if (node.rows().hasDetectableCorruption() || !node.rows().sameCorruption(firstRows)) {
+                throw new Violation("corruption is repaired", node.address + ": " + node.rows());
+            }
             if (node.applied() != branch.size() || !node.rows().sameValues(branch.rows())) {
-                throw new Violation("replicas are equal", node.address + " applied " + node.applied() + " of " + branch.size() + ": " + node.rows() + ", not " + branch.rows());
+                throw new Violation(
+                        "replicas are equal",
+                        node.address
+                                + " applied "
+                                + node.applied()
+                                + " of "
+                                + branch.size()
+                                + ": "
+                                + node.rows()
+                                + ", not "
+                                + branch.rows());
             }
         }
         for (var write : acknowledged.entrySet()) {
-            if (!branch.entry(write.getValue()).writeId().equals(write.getKey())) throw new Violation("no acknowledged write is lost", write.toString());
+            if (!branch.entry(write.getValue()).writeId().equals(write.getKey())) {
+                throw new Violation("no acknowledged write is lost", write.toString());
+            }
         }
         for (RequestKey id : rejectedWrites) {
-            if (branch.rows().results().containsKey(id)) throw new Violation("a rejected write is never committed", id.toString());
+            if (branch.rows().results().containsKey(id)) {
+                throw new Violation("a rejected write is never committed", id.toString());
+            }
         }
         return !firstRows.isIntact();
     }

@@ -19,10 +19,14 @@ import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.Effect;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.RequestKey;
+
 import java.util.List;
 import java.util.Optional;
 
-/** Hooks for planting bugs around the production state machines. Each method implements the correct behavior, and a planted bug overrides one. */
+/**
+ * Hooks for planting bugs around the production state machines. Each method implements the correct
+ * behavior, and a planted bug overrides one.
+ */
 public class PlantedBug {
 
     static final PlantedBug NONE = new PlantedBug();
@@ -42,7 +46,11 @@ public class PlantedBug {
     }
 
     /** Returns the actions that a coordinator executes for a group in place of these actions. */
-    public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
+    public List<GroupMonitorCore.Action> actions(
+            GroupMonitorCore monitor,
+            ShardGroupImage group,
+            GroupMonitorCore.Event event,
+            List<GroupMonitorCore.Action> actions) {
         return actions;
     }
 
@@ -56,7 +64,10 @@ public class PlantedBug {
         return true;
     }
 
-    /** Returns whether a leader releases its lease if another coordinator can reach a node that it cannot. */
+    /**
+     * Returns whether a leader releases its lease if another coordinator can reach a node that it
+     * cannot.
+     */
     public boolean releasesLease() {
         return true;
     }
@@ -65,7 +76,9 @@ public class PlantedBug {
         return settings;
     }
 
-    /** Returns whether a lease renewal counts from its response instead of from before it was sent. */
+    /**
+     * Returns whether a lease renewal counts from its response instead of from before it was sent.
+     */
     public boolean countsFromReply() {
         return false;
     }
@@ -75,12 +88,16 @@ public class PlantedBug {
         return false;
     }
 
-    /** Returns whether every probe carries the current assignment, so that a lost one is repeated. */
+    /**
+     * Returns whether every probe carries the current assignment, so that a lost one is repeated.
+     */
     public boolean probesCarryAssignments() {
         return true;
     }
 
-    /** Returns whether a forced promotion is reported to the operator as confirmed by every member. */
+    /**
+     * Returns whether a forced promotion is reported to the operator as confirmed by every member.
+     */
     public boolean isKnownToAll(ForcedPromotion forced) {
         return forced.isConfirmedByAll();
     }
@@ -123,7 +140,10 @@ public class PlantedBug {
         return false;
     }
 
-    /** Returns whether a member checksums its current state instead of the state at the checksum entry. */
+    /**
+     * Returns whether a member checksums its current state instead of the state at the checksum
+     * entry.
+     */
     public boolean checksumsLate(SimNode node) {
         return false;
     }

@@ -2,7 +2,10 @@ package io.lynse.tests.simulation;
 
 import java.util.SplittableRandom;
 
-/** An independent stream of random numbers. What one component draws does not affect any other component. */
+/**
+ * An independent stream of random numbers. What one component draws does not affect any other
+ * component.
+ */
 public final class RandomSource {
 
     private final SplittableRandom random;
@@ -10,10 +13,13 @@ public final class RandomSource {
     /**
      * Creates a stream.
      *
-     * @param component the component's name; it is part of the seed, so changing it changes every run
+     * @param component the component's name; it is part of the seed, so changing it changes every
+     *     run
      */
     RandomSource(long seed, String component) {
-        random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L ^ component.hashCode() * 0xD1B54A32D192ED03L);
+        random =
+                new SplittableRandom(
+                        seed * 0x9E3779B97F4A7C15L ^ component.hashCode() * 0xD1B54A32D192ED03L);
     }
 
     /** Returns a uniform value in {@code [from, to)}. */

@@ -1,15 +1,22 @@
 package io.lynse.tests.simulation;
 
 import static io.lynse.tests.simulation.World.SECOND;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.NodeId;
-import java.util.List;
-import java.util.Objects;
+
 import org.junit.jupiter.api.Test;
 
-/** Scripted fault sequences that random seeds rarely reach. Unlike a seed, a script stays valid when the protocol changes. The simulator checks its invariants after every event, and throws a {@link Violation} if one is violated. */
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Scripted fault sequences that random seeds rarely reach. Unlike a seed, a script stays valid when
+ * the protocol changes. The simulator checks its invariants after every event, and throws a {@link
+ * Violation} if one is violated.
+ */
 class ScenarioTest {
 
     private Simulation cluster = Simulation.scripted(2, 0);
@@ -91,7 +98,10 @@ class ScenarioTest {
         assertThat(group().primary()).isSameAs(node(1));
     }
 
-    /** One directory is copied to the same address twice. The second copy has the identity of an in-sync member. */
+    /**
+     * One directory is copied to the same address twice. The second copy has the identity of an
+     * in-sync member.
+     */
     @Test
     void aSecondCopyOfAnAdoptedDiskIsTreatedAsAnOldDiskOfThatMember() {
         cluster.runFor(6 * SECOND);
@@ -110,7 +120,10 @@ class ScenarioTest {
         assertThat(cluster.heal()).containsExactly(group());
     }
 
-    /** If the copy joined the other group, the source node would be rejected as a copy of it and would never catch up. */
+    /**
+     * If the copy joined the other group, the source node would be rejected as a copy of it and
+     * would never catch up.
+     */
     @Test
     void aDiskOfAnotherGroupDoesNotJoinAndDoesNotBlockItsOriginal() {
         cluster = Simulation.scripted(2, 2);
@@ -129,7 +142,10 @@ class ScenarioTest {
         assertThat(original.group.image().activeMembers()).contains(original.identity());
     }
 
-    /** After two forced promotions, the second candidate holds entries that only the first history committed. */
+    /**
+     * After two forced promotions, the second candidate holds entries that only the first history
+     * committed.
+     */
     @Test
     void forcedCandidateMayServeItsOwnBranchBeforeItIsPrimary() {
         cluster = Simulation.scripted(3, 0);
@@ -147,7 +163,8 @@ class ScenarioTest {
 
         Oracle oracle = group().oracle;
         long epoch = group().image().epoch().value();
-        assertThat(oracle.checkRead(0, applied, node(1).rows().value(0), epoch, oracle.readStart())).isEqualTo(Oracle.Freshness.LOST_BRANCH);
+        assertThat(oracle.checkRead(0, applied, node(1).rows().value(0), epoch, oracle.readStart()))
+                .isEqualTo(Oracle.Freshness.LOST_BRANCH);
 
         startOn(node(1), node(1).disk, false);
         node(0).start();
@@ -156,7 +173,8 @@ class ScenarioTest {
 
     private SimDisk copyOfPrimaryDisk() {
         cluster.runFor(6 * SECOND);
-        assertThat(group().image().activeMembers()).containsExactly(node(0).identity(), node(1).identity());
+        assertThat(group().image().activeMembers())
+                .containsExactly(node(0).identity(), node(1).identity());
         return node(0).disk.copy();
     }
 

@@ -1,6 +1,10 @@
 package io.lynse.tests.simulation;
 
-/** The clocks of one machine. The monotonic clock gets a new origin at every boot, runs at a varying rate within 5% of real time, and stops while the machine is suspended. The wall clock follows it, but can also jump forward and back. */
+/**
+ * The clocks of one machine. The monotonic clock gets a new origin at every boot, runs at a varying
+ * rate within 5% of real time, and stops while the machine is suspended. The wall clock follows it,
+ * but can also jump forward and back.
+ */
 final class SimClock {
 
     private final World world;
@@ -21,10 +25,15 @@ final class SimClock {
     }
 
     long nanos() {
-        return suspended ? monotonicAtChange : monotonicAtChange + (long) ((world.now() - changedAt) * rate);
+        return suspended
+                ? monotonicAtChange
+                : monotonicAtChange + (long) ((world.now() - changedAt) * rate);
     }
 
-    /** Returns the simulation time until the monotonic clock reaches {@code nanos}, at its current rate. */
+    /**
+     * Returns the simulation time until the monotonic clock reaches {@code nanos}, at its current
+     * rate.
+     */
     long until(long nanos) {
         return (long) Math.ceil((nanos - nanos()) / rate) + 1;
     }

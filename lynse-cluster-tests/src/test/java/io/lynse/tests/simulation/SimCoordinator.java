@@ -16,6 +16,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,10 +29,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A simulated coordinator. It runs the production logic for the lease, probes, failover and request routing. */
+/**
+ * A simulated coordinator. It runs the production logic for the lease, probes, failover and request
+ * routing.
+ */
 final class SimCoordinator {
 
-    private static final LeaseCore.Settings LEASE = new LeaseCore.Settings(Duration.ofSeconds(3), Duration.ofMillis(900), Duration.ofMillis(700));
+    private static final LeaseCore.Settings LEASE =
+            new LeaseCore.Settings(
+                    Duration.ofSeconds(3), Duration.ofMillis(900), Duration.ofMillis(700));
 
     final String address;
     private final Simulation simulation;
@@ -45,7 +51,8 @@ final class SimCoordinator {
     private boolean up;
     private boolean paused;
     private long incarnation;
-    private final Set<ShardGroupId> proposing = new HashSet<>(); // groups with a switchover proposal in flight
+    // Groups with a switchover proposal in flight.
+    private final Set<ShardGroupId> proposing = new HashSet<>();
     private boolean clockWasSuspended;
     private MetadataContact contact = MetadataContact.NONE_PENDING;
     private boolean confirming;
@@ -58,11 +65,18 @@ final class SimCoordinator {
         random = world.randomSource("coordinator " + address);
         clock = new SimClock(world, address);
         image = simulation.metadata.image();
-        lease = new LeaseCore(simulation.bug.lease(LEASE), new LeaseImage.Holder(address, "0"), leaseNanos());
+        lease =
+                new LeaseCore(
+                        simulation.bug.lease(LEASE),
+                        new LeaseImage.Holder(address, "0"),
+                        leaseNanos());
         simulation.network.register(address, () -> up);
-        simulation.metadata.watch(seen -> {
-            if (up && !paused && !simulation.network.isCut("metadata", address)) updateImage(seen);
-        });
+        simulation.metadata.watch(
+                seen -> {
+                    if (up && !paused && !simulation.network.isCut("metadata", address)) {
+                        updateImage(seen);
+                    }
+                });
         start();
     }
 
@@ -78,7 +92,10 @@ final class SimCoordinator {
         return clock;
     }
 
-    /** Returns whether the coordinator may wrongly consider its lease valid, because its machine and clock were suspended. */
+    /**
+     * Returns whether the coordinator may wrongly consider its lease valid, because its machine and
+     * clock were suspended.
+     */
     boolean clockWasSuspended() {
         return clockWasSuspended;
     }
@@ -98,7 +115,11 @@ final class SimCoordinator {
         clockWasSuspended = false;
         incarnation++;
         image = simulation.metadata.image();
-        lease = new LeaseCore(simulation.bug.lease(LEASE), new LeaseImage.Holder(address, Long.toString(incarnation)), leaseNanos());
+        lease =
+                new LeaseCore(
+                        simulation.bug.lease(LEASE),
+                        new LeaseImage.Holder(address, Long.toString(incarnation)),
+                        leaseNanos());
         lease.observe(image.lease(), leaseNanos());
         proposing.clear();
         contact = MetadataContact.NONE_PENDING;
@@ -106,7 +127,9 @@ final class SimCoordinator {
         for (ShardGroupId group : image.groups().keySet()) {
             var monitor = new SimGroupMonitor(this, simulation, group);
             monitors.put(group, monitor);
-            schedule(random.between(0, 500 * World.MILLI), () -> monitor.on(new GroupMonitorCore.Event.Tick()));
+            schedule(
+                    random.between(0, 500 * World.MILLI),
+                    () -> monitor.on(new GroupMonitorCore.Event.Tick()));
         }
         scheduleEvery(100 * World.MILLI, this::renew);
     }
@@ -135,8 +158,14 @@ final class SimCoordinator {
 
     /** Returns the lease epoch if this coordinator currently considers itself the leader. */
     Optional<LeaseEpoch> leaderEpoch() {
-        // A response to an earlier renewal may still be in flight, and would be measured from a time before the suspension.
-        if (clockWasSuspended && !clock.isSuspended() && world.now() - clock.wokeAt() > 6 * World.SECOND && lease.heldLease(leaseNanos()).isEmpty()) clockWasSuspended = false;
+        // A response to an earlier renewal may still be in flight, and would be measured from a
+        // time before the suspension.
+        if (clockWasSuspended
+                && !clock.isSuspended()
+                && world.now() - clock.wokeAt() > 6 * World.SECOND
+                && lease.heldLease(leaseNanos()).isEmpty()) {
+            clockWasSuspended = false;
+        }
         return up ? lease.heldLease(leaseNanos()) : Optional.empty();
     }
 
@@ -149,25 +178,40 @@ final class SimCoordinator {
         if (seen.metaEpoch() < image.metaEpoch()) return;
         ClusterImage before = image;
         image = seen;
-        monitors.forEach((group, monitor) -> {
-            if (!group(group).equals(before.group(group))) monitor.on(new GroupMonitorCore.Event.Tick());
-        });
+        monitors.forEach(
+                (group, monitor) -> {
+                    if (!group(group).equals(before.group(group))) {
+                        monitor.on(new GroupMonitorCore.Event.Tick());
+                    }
+                });
     }
 
     private void renew() {
-        lease.nextCommand(leaseNanos()).ifPresent(command -> callMetadata(command, reply -> {
-            if (reply instanceof SimMetadata.Reply.Decided(Decision decision, ClusterImage after)) {
-                if (simulation.bug.countsFromReply()) {
-                    lease.onFailed();
-                    lease.nextCommand(leaseNanos());
-                }
-                updateImage(after);
-                if (decision instanceof Decision.Accepted) lease.onAccepted(after.lease(), leaseNanos());
-                else lease.onFailed();
-            } else {
-                lease.onFailed();
-            }
-        }));
+        lease.nextCommand(leaseNanos())
+                .ifPresent(
+                        command ->
+                                callMetadata(
+                                        command,
+                                        reply -> {
+                                            if (reply
+                                                    instanceof
+                                                    SimMetadata.Reply.Decided(
+                                                            Decision decision,
+                                                            ClusterImage after)) {
+                                                if (simulation.bug.countsFromReply()) {
+                                                    lease.onFailed();
+                                                    lease.nextCommand(leaseNanos());
+                                                }
+                                                updateImage(after);
+                                                if (decision instanceof Decision.Accepted) {
+                                                    lease.onAccepted(after.lease(), leaseNanos());
+                                                } else {
+                                                    lease.onFailed();
+                                                }
+                                            } else {
+                                                lease.onFailed();
+                                            }
+                                        }));
     }
 
     /** Reads the metadata linearizably, unless such a read is already in progress. */
@@ -176,12 +220,24 @@ final class SimCoordinator {
         confirming = true;
         contact = contact.onRequest(nanos());
         long startedIncarnation = incarnation;
-        simulation.readMetadata(address, response -> {
-            if (startedIncarnation == incarnation && up) runWhenAwake(() -> {
-                confirming = false;
-                if (response instanceof SimMetadata.Reply.Decided(Decision _, ClusterImage after)) updateImage(after);
-            }, startedIncarnation);
-        });
+        simulation.readMetadata(
+                address,
+                response -> {
+                    if (startedIncarnation == incarnation && up) {
+                        runWhenAwake(
+                                () -> {
+                                    confirming = false;
+                                    if (response
+                                            instanceof
+                                            SimMetadata.Reply.Decided(
+                                                    Decision _,
+                                                    ClusterImage after)) {
+                                        updateImage(after);
+                                    }
+                                },
+                                startedIncarnation);
+                    }
+                });
     }
 
     /** Returns the simulation time of the last message from the metadata. */
@@ -190,15 +246,21 @@ final class SimCoordinator {
     }
 
     Optional<String> whyNoPromotion() {
-        return simulation.bug.whyNoPromotion(contact.noPromotionReason(SimRead.FAILURE_DETECTION_TIME, nanos()));
+        return simulation.bug.whyNoPromotion(
+                contact.noPromotionReason(SimRead.FAILURE_DETECTION_TIME, nanos()));
     }
 
     private void callMetadata(Command command, Consumer<SimMetadata.Reply> reply) {
         long startedIncarnation = incarnation;
         contact = contact.onRequest(nanos());
-        simulation.sendToMetadata(address, command, response -> {
-            if (startedIncarnation == incarnation && up) runWhenAwake(() -> reply.accept(response), startedIncarnation);
-        });
+        simulation.sendToMetadata(
+                address,
+                command,
+                response -> {
+                    if (startedIncarnation == incarnation && up) {
+                        runWhenAwake(() -> reply.accept(response), startedIncarnation);
+                    }
+                });
     }
 
     /**
@@ -207,10 +269,15 @@ final class SimCoordinator {
      * @param onSettled runs after the response, or when the outcome is declared unknown
      */
     void propose(Command command, Runnable onSettled) {
-        callMetadata(command, reply -> {
-            if (reply instanceof SimMetadata.Reply.Decided(Decision _, ClusterImage after)) updateImage(after);
-            onSettled.run();
-        });
+        callMetadata(
+                command,
+                reply -> {
+                    if (reply
+                            instanceof SimMetadata.Reply.Decided(Decision _, ClusterImage after)) {
+                        updateImage(after);
+                    }
+                    onSettled.run();
+                });
     }
 
     // ---- health and failover
@@ -227,7 +294,9 @@ final class SimCoordinator {
 
     void sendToLeader(ShardGroupId group, GroupMonitorCore.Event event) {
         LeaseImage.Holder leader = image.lease().holder();
-        if (leader != null && !leader.coordinator().equals(address)) sendTo(leader.coordinator(), group, event);
+        if (leader != null && !leader.coordinator().equals(address)) {
+            sendTo(leader.coordinator(), group, event);
+        }
     }
 
     void sendTo(String other, ShardGroupId group, GroupMonitorCore.Event event) {
@@ -235,64 +304,147 @@ final class SimCoordinator {
     }
 
     void sendToOthers(ShardGroupId group, GroupMonitorCore.Event event) {
-        for (String name : simulation.coordinatorNames()) if (!name.equals(address)) sendTo(name, group, event);
+        for (String name : simulation.coordinatorNames()) {
+            if (!name.equals(address)) sendTo(name, group, event);
+        }
     }
 
     void releaseLease(String uri) {
         if (!simulation.bug.releasesLease()) return;
-        lease.stepDown(leaseNanos()).ifPresent(release -> {
-            world.counts.leasesReleased++;
-            world.trace(9, () -> address + " gives the lease up: another coordinator reaches " + uri);
-            propose(release, () -> {});
-        });
+        lease.stepDown(leaseNanos())
+                .ifPresent(
+                        release -> {
+                            world.counts.leasesReleased++;
+                            world.trace(
+                                    9,
+                                    () ->
+                                            address
+                                                    + " gives the lease up: another coordinator"
+                                                    + " reaches "
+                                                    + uri);
+                            propose(release, () -> {});
+                        });
     }
 
-    /** Simulates an operator's switchover. The primary hands over, and another in-sync member is then promoted. The attempt is abandoned after a timeout. */
+    /**
+     * Simulates an operator's switchover. The primary hands over, and another in-sync member is
+     * then promoted. The attempt is abandoned after a timeout.
+     */
     void switchOver(ShardGroupId id) {
         ShardGroupImage group = group(id);
-        List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.equals(group.primary()) && member.bound()).toList();
+        List<MemberImage> others =
+                group.activeMembers().stream()
+                        .filter(member -> !member.equals(group.primary()) && member.bound())
+                        .toList();
         if (others.isEmpty() || leaderEpoch().isEmpty()) return;
         MemberImage candidate = others.get(random.below(others.size()));
-        // As in the product, the candidate is probed first, and must have caught up since its last restart.
-        simulation.sendToNode(address, candidate.uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
-            if (!report.unverified()) beginSwitchOver(group, candidate);
-        }))));
+        // As in the product, the candidate is probed first, and must have caught up since its last
+        // restart.
+        simulation.sendToNode(
+                address,
+                candidate.uri(),
+                node ->
+                        node.report(
+                                report ->
+                                        simulation.network.send(
+                                                node.address,
+                                                address,
+                                                () ->
+                                                        whenUp(
+                                                                () -> {
+                                                                    if (!report.unverified()) {
+                                                                        beginSwitchOver(
+                                                                                group, candidate);
+                                                                    }
+                                                                }))));
     }
 
     private void beginSwitchOver(ShardGroupImage group, MemberImage candidate) {
         simulation.sendToNode(address, group.primary().uri(), SimNode::handOver);
         world.trace(11, () -> address + " begins a switchover to " + candidate);
-        for (int poll = 1; poll <= 20; poll++) schedule(poll * 100 * World.MILLI, () -> switchOver(group, candidate));
+        for (int poll = 1; poll <= 20; poll++) {
+            schedule(poll * 100 * World.MILLI, () -> switchOver(group, candidate));
+        }
     }
 
     private void switchOver(ShardGroupImage atStart, MemberImage candidate) {
         Optional<LeaseEpoch> leading = leaderEpoch();
         ShardGroupId id = atStart.id();
         ShardGroupImage group = group(id);
-        if (leading.isEmpty() || proposing.contains(id) || !group.epoch().equals(atStart.epoch())) return;
-        simulation.sendToNode(address, group.primary().uri(), node -> node.report(report -> simulation.network.send(node.address, address, () -> whenUp(() -> {
-            if (!report.handedOver() || proposing.contains(id) || !group(id).epoch().equals(atStart.epoch())) return;
-            proposing.add(id);
-            propose(new Command.UnderLease(leading.get(), new Command.SwitchOver(id, candidate, group.epoch(), group.epoch())), () -> proposing.remove(id));
-        }))));
+        if (leading.isEmpty() || proposing.contains(id) || !group.epoch().equals(atStart.epoch())) {
+            return;
+        }
+        simulation.sendToNode(
+                address,
+                group.primary().uri(),
+                node ->
+                        node.report(
+                                report ->
+                                        simulation.network.send(
+                                                node.address,
+                                                address,
+                                                () ->
+                                                        whenUp(
+                                                                () -> {
+                                                                    if (!report.handedOver()
+                                                                            || proposing.contains(
+                                                                                    id)
+                                                                            || !group(id)
+                                                                                    .epoch()
+                                                                                    .equals(
+                                                                                            atStart
+                                                                                                    .epoch())) {
+                                                                        return;
+                                                                    }
+                                                                    proposing.add(id);
+                                                                    propose(
+                                                                            new Command.UnderLease(
+                                                                                    leading.get(),
+                                                                                    new Command
+                                                                                            .SwitchOver(
+                                                                                            id,
+                                                                                            candidate,
+                                                                                            group
+                                                                                                    .epoch(),
+                                                                                            group
+                                                                                                    .epoch())),
+                                                                            () ->
+                                                                                    proposing
+                                                                                            .remove(
+                                                                                                    id));
+                                                                }))));
     }
 
-    /** Simulates an operator's forced promotion, which accepts the loss of the writes that the candidate lacks. */
+    /**
+     * Simulates an operator's forced promotion, which accepts the loss of the writes that the
+     * candidate lacks.
+     */
     void forcePromote(SimGroup group, MemberImage candidate) {
-        leaderEpoch().ifPresent(lease -> new SimForcedPromotion(this, simulation, group, candidate, lease).start());
+        leaderEpoch()
+                .ifPresent(
+                        lease ->
+                                new SimForcedPromotion(this, simulation, group, candidate, lease)
+                                        .start());
     }
 
     /**
      * Proposes a command.
      *
-     * @param onDecision receives the decision and the resulting image; never called if the outcome is unknown
+     * @param onDecision receives the decision and the resulting image; never called if the outcome
+     *     is unknown
      */
     void proposeForDecision(Command command, BiConsumer<Decision, ClusterImage> onDecision) {
-        callMetadata(command, reply -> {
-            if (!(reply instanceof SimMetadata.Reply.Decided(Decision decision, ClusterImage after))) return;
-            updateImage(after);
-            onDecision.accept(decision, after);
-        });
+        callMetadata(
+                command,
+                reply -> {
+                    if (!(reply
+                            instanceof
+                            SimMetadata.Reply.Decided(Decision decision, ClusterImage after))) {
+                        return;
+                    }
+                    updateImage(after);
+                    onDecision.accept(decision, after);
+                });
     }
 
     // ---- client requests
@@ -302,8 +454,26 @@ final class SimCoordinator {
      *
      * @param timeout the timeout, on the coordinator's clock
      */
-    void write(ShardGroupId group, RequestKey id, SimEntry.Change change, int frames, long timeout, Consumer<RequestResult> reply) {
-        runWhenAwake(() -> new SimWrite(this, simulation, group, id, change, frames, nanos() + timeout, reply).tryNext(), incarnation);
+    void write(
+            ShardGroupId group,
+            RequestKey id,
+            SimEntry.Change change,
+            int frames,
+            long timeout,
+            Consumer<RequestResult> reply) {
+        runWhenAwake(
+                () ->
+                        new SimWrite(
+                                        this,
+                                        simulation,
+                                        group,
+                                        id,
+                                        change,
+                                        frames,
+                                        nanos() + timeout,
+                                        reply)
+                                .tryNext(),
+                incarnation);
     }
 
     /**
@@ -311,11 +481,25 @@ final class SimCoordinator {
      *
      * @param timeout the timeout, on the coordinator's clock
      */
-    void read(ShardGroupId id, int key, ReadAttempts.Requirement need, boolean fromAnyMember, long timeout, Consumer<SimRead.Result> reply) {
-        runWhenAwake(() -> {
-            ReadAttempts first = ReadAttempts.first(need, fromAnyMember ? random.below(group(id).activeMembers().size()) : 0);
-            new SimRead(this, simulation, id, key, first, nanos() + timeout, reply).tryNext();
-        }, incarnation);
+    void read(
+            ShardGroupId id,
+            int key,
+            ReadAttempts.Requirement need,
+            boolean fromAnyMember,
+            long timeout,
+            Consumer<SimRead.Result> reply) {
+        runWhenAwake(
+                () -> {
+                    ReadAttempts first =
+                            ReadAttempts.first(
+                                    need,
+                                    fromAnyMember
+                                            ? random.below(group(id).activeMembers().size())
+                                            : 0);
+                    new SimRead(this, simulation, id, key, first, nanos() + timeout, reply)
+                            .tryNext();
+                },
+                incarnation);
     }
 
     // ---- helpers
@@ -332,8 +516,20 @@ final class SimCoordinator {
 
     GroupView assignment(ShardGroupImage group) {
         var replicas = new ArrayList<GroupView.Replica>();
-        for (ReplicaImage replica : group.replicas()) replicas.add(new GroupView.Replica(member(replica.member()), replica.state()));
-        return new GroupView(image.clusterId(), group.id(), group.epoch(), image.metaEpoch(), group.version(), member(group.primary()), replicas, "", List.of(), image.durability());
+        for (ReplicaImage replica : group.replicas()) {
+            replicas.add(new GroupView.Replica(member(replica.member()), replica.state()));
+        }
+        return new GroupView(
+                image.clusterId(),
+                group.id(),
+                group.epoch(),
+                image.metaEpoch(),
+                group.version(),
+                member(group.primary()),
+                replicas,
+                "",
+                List.of(),
+                image.durability());
     }
 
     private static GroupView.Member member(MemberImage member) {
@@ -346,8 +542,11 @@ final class SimCoordinator {
 
     private void runWhenAwake(Runnable work, long startedIncarnation) {
         if (!up || startedIncarnation != incarnation) return;
-        if (paused) world.schedule(50 * World.MILLI, () -> runWhenAwake(work, startedIncarnation));
-        else work.run();
+        if (paused) {
+            world.schedule(50 * World.MILLI, () -> runWhenAwake(work, startedIncarnation));
+        } else {
+            work.run();
+        }
     }
 
     /** Schedules work for a time on this coordinator's clock. */
@@ -361,9 +560,11 @@ final class SimCoordinator {
     }
 
     private void scheduleEvery(long interval, Runnable work) {
-        schedule(interval, () -> {
-            work.run();
-            scheduleEvery(interval, work);
-        });
+        schedule(
+                interval,
+                () -> {
+                    work.run();
+                    scheduleEvery(interval, work);
+                });
     }
 }

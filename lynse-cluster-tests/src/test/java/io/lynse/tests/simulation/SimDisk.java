@@ -9,13 +9,18 @@ import io.lynse.shard.replication.EpochHistory;
 import io.lynse.shard.replication.MemberLog;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.log.EpochEnd;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** The disk of one node. A crash can lose entries that were not fsynced, a wipe loses everything, and a disk can be copied. */
+/**
+ * The disk of one node. A crash can lose entries that were not fsynced, a wipe loses everything,
+ * and a disk can be copied.
+ */
 public final class SimDisk {
 
     public final NodeId node;
@@ -25,10 +30,12 @@ public final class SimDisk {
     private boolean rolledBack;
     private boolean reconciled;
 
-    private final List<SimEntry> entries = new ArrayList<>(); // includes trimmed entries; only the oracle may read those before first
+    // Includes trimmed entries; only the oracle may read those before first.
+    private final List<SimEntry> entries = new ArrayList<>();
     private long first = 1;
     private long durable;
-    private long truncations; // an fsync that was requested before a truncation has no effect after it
+    // An fsync that was requested before a truncation has no effect after it.
+    private long truncations;
 
     private SimRows checkpoint = new SimRows();
     private long checkpointLsn;
@@ -107,7 +114,10 @@ public final class SimDisk {
         truncations++;
     }
 
-    /** Marks this disk as an older copy of another. It is exempt from having that disk's entries until a primary has reconciled it and it has caught up. */
+    /**
+     * Marks this disk as an older copy of another. It is exempt from having that disk's entries
+     * until a primary has reconciled it and it has caught up.
+     */
     void markOlderCopyOf(SimDisk newer) {
         rolledBack = true;
         reconciled = false;
@@ -191,8 +201,11 @@ public final class SimDisk {
     }
 
     /** Corrupts a row in the checkpoint, if the checkpoint has the same value for it. */
-    void corruptCheckpointRow(int key, @Nullable Long value, long corruptValue, boolean detectable) {
-        if (Objects.equals(checkpoint.value(key), value)) checkpoint.corrupt(key, corruptValue, detectable);
+    void corruptCheckpointRow(
+            int key, @Nullable Long value, long corruptValue, boolean detectable) {
+        if (Objects.equals(checkpoint.value(key), value)) {
+            checkpoint.corrupt(key, corruptValue, detectable);
+        }
     }
 
     void markCorrupted() {
@@ -230,6 +243,11 @@ public final class SimDisk {
         for (long lsn = checkpointLsn + 1; lsn <= last(); lsn++) {
             if (!entry(lsn).isChecksum()) unapplied.put(new Lsn(lsn), entry(lsn).writeId());
         }
-        return new MemberLog.Recovered(new Lsn(first), new EpochHistory(ends), new Lsn(checkpointLsn), unapplied, checkpoint.results());
+        return new MemberLog.Recovered(
+                new Lsn(first),
+                new EpochHistory(ends),
+                new Lsn(checkpointLsn),
+                unapplied,
+                checkpoint.results());
     }
 }

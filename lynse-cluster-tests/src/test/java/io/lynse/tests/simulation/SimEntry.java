@@ -4,6 +4,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.replication.Outcome;
 import io.lynse.shard.replication.Payload;
 import io.lynse.shard.replication.RequestKey;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record SimEntry(Epoch epoch, RequestKey writeId, Change change, int frames) {
 
-    enum Kind { ADD, PUT, DELETE, CHECKSUM }
+    enum Kind {
+        ADD,
+        PUT,
+        DELETE,
+        CHECKSUM
+    }
 
     private static final Change CHECKSUM_CHANGE = new Change(Kind.CHECKSUM, 0, 0);
 
@@ -39,7 +45,10 @@ public record SimEntry(Epoch epoch, RequestKey writeId, Change change, int frame
         return change.kind == Kind.CHECKSUM;
     }
 
-    /** Returns the write id as the state machine and the network see it. A checksum entry has none, because it is never retried. */
+    /**
+     * Returns the write id as the state machine and the network see it. A checksum entry has none,
+     * because it is never retried.
+     */
     @Nullable RequestKey sentId() {
         return isChecksum() ? null : writeId;
     }

@@ -7,9 +7,11 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replication.ReplicationSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A simulated shard group, with its nodes and invariant checks. */
 public final class SimGroup {
@@ -30,19 +32,36 @@ public final class SimGroup {
         this.simulation = simulation;
         this.id = id;
         corruptionChecks = new CorruptionChecks(simulation.world);
-        oracle = new Oracle(simulation.durability.minActiveMembers(), corruptionChecks, simulation.world.counts);
+        oracle =
+                new Oracle(
+                        simulation.durability.minActiveMembers(),
+                        corruptionChecks,
+                        simulation.world.counts);
         for (int i = 1; i <= size; i++) addresses.add("" + addressPrefix + i);
     }
 
-    /** Returns the group as configured: no node id is bound yet, and all replicas are out of sync. */
+    /**
+     * Returns the group as configured: no node id is bound yet, and all replicas are out of sync.
+     */
     ShardGroupImage initial() {
         var replicas = new ArrayList<ReplicaImage>();
-        for (String address : addresses.subList(1, addresses.size())) replicas.add(new ReplicaImage(new MemberImage("http://" + address, null), ReplicaState.STALE));
-        return new ShardGroupImage(id, new MemberImage("http://" + addresses.getFirst(), null), new Epoch(1), 1, replicas);
+        for (String address : addresses.subList(1, addresses.size())) {
+            replicas.add(
+                    new ReplicaImage(
+                            new MemberImage("http://" + address, null), ReplicaState.STALE));
+        }
+        return new ShardGroupImage(
+                id,
+                new MemberImage("http://" + addresses.getFirst(), null),
+                new Epoch(1),
+                1,
+                replicas);
     }
 
     void start(ReplicationSettings settings) {
-        for (String address : addresses) nodes.add(new SimNode(simulation, this, address, settings));
+        for (String address : addresses) {
+            nodes.add(new SimNode(simulation, this, address, settings));
+        }
     }
 
     /** Returns the group from the current metadata. */
@@ -59,11 +78,16 @@ public final class SimGroup {
         oracle.checkInSyncMembers(image(), simulation::node);
     }
 
-    /** A node on an old copy of its disk may be the primary only if the copy has every committed entry. */
+    /**
+     * A node on an old copy of its disk may be the primary only if the copy has every committed
+     * entry.
+     */
     void checkPrimary(SimNode node) {
         if (node.leading() == null || !node.disk.isRolledBack()) return;
         if (!oracle.hasCommitted(node.disk)) {
-            throw new Violation("a member on an outdated disk is never the primary", node.address + " is the primary with a log that ends at " + node.disk.last());
+            throw new Violation(
+                    "a member on an outdated disk is never the primary",
+                    node.address + " is the primary with a log that ends at " + node.disk.last());
         }
         node.disk.markCurrent();
     }
@@ -72,25 +96,42 @@ public final class SimGroup {
     boolean hasIntactPeer(SimNode chosen) {
         for (MemberImage member : image().activeMembers()) {
             SimNode node = simulation.node(member);
-            if (node != null && node != chosen && node.identity().equals(member) && node.isIntact() && !node.lacksCommitted()) return true;
+            if (node != null
+                    && node != chosen
+                    && node.identity().equals(member)
+                    && node.isIntact()
+                    && !node.lacksCommitted()) {
+                return true;
+            }
         }
         return false;
     }
 
     /**
-     * Returns the members that an operator could force-promote: those that are running and have intact data.
+     * Returns the members that an operator could force-promote: those that are running and have
+     * intact data.
      *
      * @param outOfSyncOnly whether to return only out-of-sync members
      */
     List<MemberImage> candidates(boolean outOfSyncOnly) {
         ShardGroupImage group = image();
         List<MemberImage> active = group.activeMembers();
-        return group.members().stream().filter(member -> !member.equals(group.primary()) && isCandidate(member) && !(outOfSyncOnly && active.contains(member))).toList();
+        return group.members().stream()
+                .filter(
+                        member ->
+                                !member.equals(group.primary())
+                                        && isCandidate(member)
+                                        && !(outOfSyncOnly && active.contains(member)))
+                .toList();
     }
 
     private boolean isCandidate(MemberImage member) {
         SimNode node = simulation.node(member);
-        return node != null && node.isUp() && node.identity().equals(member) && node.isIntact() && !node.disk.isRolledBack();
+        return node != null
+                && node.isUp()
+                && node.identity().equals(member)
+                && node.isIntact()
+                && !node.disk.isRolledBack();
     }
 
     boolean allApplied() {
@@ -105,13 +146,19 @@ public final class SimGroup {
     boolean checkRecovered() {
         ShardGroupImage group = image();
         @Nullable SimNode primary = simulation.node(group.primary());
-        if (primary != null && (!primary.identity().equals(group.primary()) || primary.disk.rebuildMark() != null && !hasIntactPeer(primary))) {
-            // The member lost its disk just as it was promoted to replace an unresponsive primary. An operator must decide what may be lost.
+        if (primary != null
+                && (!primary.identity().equals(group.primary())
+                        || primary.disk.rebuildMark() != null && !hasIntactPeer(primary))) {
+            // The member lost its disk just as it was promoted to replace an unresponsive primary.
+            // An operator must decide what may be lost.
             simulation.world.counts.waitingForOperators++;
             return false;
         }
         for (ReplicaImage replica : group.replicas()) {
-            if (simulation.durability.synchronous() && replica.state() != ReplicaState.ACTIVE) throw new Violation("all replicas rejoin the in-sync set", replica + " in " + group);
+            if (simulation.durability.synchronous() && replica.state() != ReplicaState.ACTIVE) {
+                throw new Violation(
+                        "all replicas rejoin the in-sync set", replica + " in " + group);
+            }
         }
         if (oracle.checkFinalState(nodes)) simulation.world.counts.groupsWithSharedCorruption++;
         return true;

@@ -11,13 +11,17 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.MemberReport;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A coordinator's monitor for one shard group. It hosts the production state machine and executes its actions. It ends with the coordinator process. */
+/**
+ * A coordinator's monitor for one shard group. It hosts the production state machine and executes
+ * its actions. It ends with the coordinator process.
+ */
 final class SimGroupMonitor {
 
     private static final long INTERVAL = 500 * World.MILLI;
@@ -27,7 +31,8 @@ final class SimGroupMonitor {
     private final Simulation simulation;
     private final ShardGroupId id;
     private final GroupMonitorCore core;
-    private final Map<String, MemberReport> lastReports = new HashMap<>(); // the latest report, by URI
+    // The latest report, by URI.
+    private final Map<String, MemberReport> lastReports = new HashMap<>();
     private long nextTickAt = Long.MAX_VALUE;
     private long tickGeneration;
 
@@ -35,13 +40,22 @@ final class SimGroupMonitor {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.id = id;
-        core = new GroupMonitorCore(new GroupMonitorCore.Settings(Duration.ofNanos(INTERVAL), simulation.bug.probesImmediately(), simulation.bug.requiresWitness()), simulation.bug.breakers(FAILURES));
+        core =
+                new GroupMonitorCore(
+                        new GroupMonitorCore.Settings(
+                                Duration.ofNanos(INTERVAL),
+                                simulation.bug.probesImmediately(),
+                                simulation.bug.requiresWitness()),
+                        simulation.bug.breakers(FAILURES));
     }
 
     void on(GroupMonitorCore.Event event) {
         ShardGroupImage group = simulation.bug.groupSeenByMonitor(coordinator.group(id));
-        List<GroupMonitorCore.Action> actions = core.onEvent(event, group, coordinator.leaderEpoch(), coordinator.nanos());
-        for (GroupMonitorCore.Action action : simulation.bug.actions(core, group, event, actions)) execute(action, group);
+        List<GroupMonitorCore.Action> actions =
+                core.onEvent(event, group, coordinator.leaderEpoch(), coordinator.nanos());
+        for (GroupMonitorCore.Action action : simulation.bug.actions(core, group, event, actions)) {
+            execute(action, group);
+        }
         scheduleTick();
     }
 
@@ -50,65 +64,123 @@ final class SimGroupMonitor {
         if (nextTickAt <= due) return;
         nextTickAt = due;
         long generation = ++tickGeneration;
-        coordinator.scheduleAt(due, () -> {
-            if (generation != tickGeneration) return;
-            nextTickAt = Long.MAX_VALUE;
-            on(new GroupMonitorCore.Event.Tick());
-        });
+        coordinator.scheduleAt(
+                due,
+                () -> {
+                    if (generation != tickGeneration) return;
+                    nextTickAt = Long.MAX_VALUE;
+                    on(new GroupMonitorCore.Event.Tick());
+                });
     }
 
     private void execute(GroupMonitorCore.Action action, ShardGroupImage group) {
-        if (action instanceof GroupMonitorCore.Action.ProposePromotion(var next)) simulation.group(id).corruptionChecks.onPromotion(group, next.candidate(), lastReports);
+        if (action instanceof GroupMonitorCore.Action.ProposePromotion(var next)) {
+            simulation.group(id).corruptionChecks.onPromotion(group, next.candidate(), lastReports);
+        }
         switch (action) {
             case GroupMonitorCore.Action.Probe(MemberImage member) -> probe(member.uri(), group);
-            case GroupMonitorCore.Action.Bind(String uri, NodeId node) -> propose(new Command.BindNode(group.id(), uri, node));
+            case GroupMonitorCore.Action.Bind(String uri, NodeId node) ->
+                    propose(new Command.BindNode(group.id(), uri, node));
             case GroupMonitorCore.Action.ProposePromotion(var next) -> propose(next.command());
-            case GroupMonitorCore.Action.SwitchOver _ -> throw new IllegalStateException("simulated nodes only crash, so no graceful switchover is expected");
-            case GroupMonitorCore.Action.RequestPeerProbes(var uris) -> coordinator.sendToOthers(id, new GroupMonitorCore.Event.ProbeRequested(coordinator.address, uris));
-            case GroupMonitorCore.Action.ReportReachable(String to, String uri) -> coordinator.sendTo(to, id, new GroupMonitorCore.Event.ReachedByPeer(uri));
-            case GroupMonitorCore.Action.ReportNewNode(String uri, NodeId node) -> coordinator.sendToLeader(id, new GroupMonitorCore.Event.NodeSeenByPeer(uri, node));
+            case GroupMonitorCore.Action.SwitchOver _ ->
+                    throw new IllegalStateException(
+                            "simulated nodes only crash, so no graceful switchover is expected");
+            case GroupMonitorCore.Action.RequestPeerProbes(var uris) ->
+                    coordinator.sendToOthers(
+                            id,
+                            new GroupMonitorCore.Event.ProbeRequested(coordinator.address, uris));
+            case GroupMonitorCore.Action.ReportReachable(String to, String uri) ->
+                    coordinator.sendTo(to, id, new GroupMonitorCore.Event.ReachedByPeer(uri));
+            case GroupMonitorCore.Action.ReportNewNode(String uri, NodeId node) ->
+                    coordinator.sendToLeader(
+                            id, new GroupMonitorCore.Event.NodeSeenByPeer(uri, node));
             case GroupMonitorCore.Action.StepDown(String uri) -> coordinator.releaseLease(uri);
         }
     }
 
     private void probe(String uri, ShardGroupImage group) {
         boolean[] completed = {false};
-        Consumer<Observation> complete = observation -> {
-            if (completed[0]) return;
-            completed[0] = true;
-            on(new GroupMonitorCore.Event.Probed(uri, observation));
-        };
-        if (simulation.network.isConnectionRefused(coordinator.address, uri.substring("http://".length()))) {
-            coordinator.schedule(World.MILLI, () -> complete.accept(new Observation.ConnectionRefused("nobody listens")));
+        Consumer<Observation> complete =
+                observation -> {
+                    if (completed[0]) return;
+                    completed[0] = true;
+                    on(new GroupMonitorCore.Event.Probed(uri, observation));
+                };
+        if (simulation.network.isConnectionRefused(
+                coordinator.address, uri.substring("http://".length()))) {
+            coordinator.schedule(
+                    World.MILLI,
+                    () -> complete.accept(new Observation.ConnectionRefused("nobody listens")));
             return;
         }
         GroupView view = coordinator.assignment(group);
-        simulation.sendToNode(coordinator.address, uri, node -> {
-            NodeId nodeId = node.disk.node;
-            PersistentState.Assignment stored = node.disk.state.assignment();
-            boolean mayJoin = stored == null || stored.view().group().equals(id);
-            Consumer<MemberReport> onReport = report -> simulation.network.send(
-                    node.address, coordinator.address, () -> coordinator.whenUp(() -> {
-                        lastReports.put(uri, report);
-                        complete.accept(new Observation.Reported(nodeId, toCandidateReport(report, group), mayJoin));
-                    }));
-            if (simulation.bug.probesCarryAssignments()) node.probe(view, onReport);
-            else node.report(onReport);
-        });
-        coordinator.schedule(INTERVAL * 9 / 10, () -> complete.accept(new Observation.Unresponsive("no answer")));
+        simulation.sendToNode(
+                coordinator.address,
+                uri,
+                node -> {
+                    NodeId nodeId = node.disk.node;
+                    PersistentState.Assignment stored = node.disk.state.assignment();
+                    boolean mayJoin = stored == null || stored.view().group().equals(id);
+                    Consumer<MemberReport> onReport =
+                            report ->
+                                    simulation.network.send(
+                                            node.address,
+                                            coordinator.address,
+                                            () ->
+                                                    coordinator.whenUp(
+                                                            () -> {
+                                                                lastReports.put(uri, report);
+                                                                complete.accept(
+                                                                        new Observation.Reported(
+                                                                                nodeId,
+                                                                                toCandidateReport(
+                                                                                        report,
+                                                                                        group),
+                                                                                mayJoin));
+                                                            }));
+                    if (simulation.bug.probesCarryAssignments()) {
+                        node.probe(view, onReport);
+                    } else {
+                        node.report(onReport);
+                    }
+                });
+        coordinator.schedule(
+                INTERVAL * 9 / 10,
+                () -> complete.accept(new Observation.Unresponsive("no answer")));
     }
 
-    private io.lynse.coordinator.failover.CandidateReport toCandidateReport(MemberReport report, ShardGroupImage group) {
+    private io.lynse.coordinator.failover.CandidateReport toCandidateReport(
+            MemberReport report, ShardGroupImage group) {
         boolean isPrimary = report.leads() && report.seen().equals(group.epoch());
-        boolean missesPrimary = report.primaryRefusedConnection() || report.sincePrimaryContact().toNanos() >= FAILURES * INTERVAL;
-        var log = new LogReport(report.lastEpoch(), report.last(), report.applied(), report.unverified());
+        boolean missesPrimary =
+                report.primaryRefusedConnection()
+                        || report.sincePrimaryContact().toNanos() >= FAILURES * INTERVAL;
+        var log =
+                new LogReport(
+                        report.lastEpoch(), report.last(), report.applied(), report.unverified());
         return new io.lynse.coordinator.failover.CandidateReport(
-                isPrimary, report.seen(), report.led(), log, missesPrimary, simulation.bug.assumedIntegrity(report.integrity(), isPrimary), false, false, report.problem());
+                isPrimary,
+                report.seen(),
+                report.led(),
+                log,
+                missesPrimary,
+                simulation.bug.assumedIntegrity(report.integrity(), isPrimary),
+                false,
+                false,
+                report.problem());
     }
 
     private void propose(Command command) {
-        coordinator.leaderEpoch().ifPresentOrElse(
-                lease -> coordinator.propose(new Command.UnderLease(lease, command), () -> on(new GroupMonitorCore.Event.ProposalCompleted())),
-                () -> coordinator.schedule(0, () -> on(new GroupMonitorCore.Event.ProposalCompleted())));
+        coordinator
+                .leaderEpoch()
+                .ifPresentOrElse(
+                        lease ->
+                                coordinator.propose(
+                                        new Command.UnderLease(lease, command),
+                                        () -> on(new GroupMonitorCore.Event.ProposalCompleted())),
+                        () ->
+                                coordinator.schedule(
+                                        0,
+                                        () -> on(new GroupMonitorCore.Event.ProposalCompleted())));
     }
 }

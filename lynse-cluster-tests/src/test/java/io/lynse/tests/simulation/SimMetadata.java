@@ -5,11 +5,15 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MetadataRecord;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Simulates one to three metadata owners as a single linearizable register. Its responses can be late or lost, whether or not the command took effect. */
+/**
+ * Simulates one to three metadata owners as a single linearizable register. Its responses can be
+ * late or lost, whether or not the command took effect.
+ */
 public final class SimMetadata {
 
     /** The result that a caller receives. */
@@ -33,7 +37,8 @@ public final class SimMetadata {
     private ClusterImage image;
     private final int owners;
     private int stoppedOwners; // the number of stopped owners
-    private boolean failsFast; // whether calls fail immediately without a quorum, instead of timing out
+    // Whether calls fail immediately without a quorum, instead of timing out.
+    private boolean failsFast;
     private double unknownFraction;
     private long maxLatency = 12 * World.MILLI;
 
@@ -43,7 +48,12 @@ public final class SimMetadata {
      * @param onChange runs after every change
      * @param onForcedPromotion runs at every forced promotion, before {@code changed}
      */
-    public SimMetadata(World world, PlantedBug bug, ClusterImage initial, Runnable onChange, Consumer<MetadataRecord.PrimaryPromoted> onForcedPromotion) {
+    public SimMetadata(
+            World world,
+            PlantedBug bug,
+            ClusterImage initial,
+            Runnable onChange,
+            Consumer<MetadataRecord.PrimaryPromoted> onForcedPromotion) {
         this.world = world;
         random = world.randomSource("metadata");
         this.bug = bug;
@@ -61,7 +71,10 @@ public final class SimMetadata {
         return owners - stoppedOwners > owners / 2;
     }
 
-    /** Stops one or more owners. If that loses the quorum, calls either fail immediately or time out. */
+    /**
+     * Stops one or more owners. If that loses the quorum, calls either fail immediately or time
+     * out.
+     */
     void stopSome(RandomSource random) {
         stoppedOwners = 1 + random.below(owners);
         failsFast = random.chance(0.5);
@@ -81,7 +94,10 @@ public final class SimMetadata {
         this.unknownFraction = fraction;
     }
 
-    /** Registers a watcher, which receives every image with a delay. The watcher itself must drop images while it is partitioned. */
+    /**
+     * Registers a watcher, which receives every image with a delay. The watcher itself must drop
+     * images while it is partitioned.
+     */
     public void watch(Consumer<ClusterImage> watcher) {
         watchers.add(watcher);
     }
@@ -94,39 +110,63 @@ public final class SimMetadata {
         if (late) delay = random.between(0, 3 * World.SECOND);
         boolean arrives = !lost || late || random.chance(0.5);
         if (lost) world.schedule(TIMEOUT, () -> reply.accept(new Reply.Unknown()));
-        world.schedule(delay, () -> {
-            if (!hasQuorum()) {
-                if (!lost) withoutQuorum(reply);
-                return;
-            }
-            if (!arrives) return;
-            Decision decision = execute(command);
-            if (lost) return;
-            ClusterImage after = image;
-            world.schedule(random.between(World.MILLI, maxLatency), () -> reply.accept(new Reply.Decided(decision, after)));
-        });
+        world.schedule(
+                delay,
+                () -> {
+                    if (!hasQuorum()) {
+                        if (!lost) withoutQuorum(reply);
+                        return;
+                    }
+                    if (!arrives) return;
+                    Decision decision = execute(command);
+                    if (lost) return;
+                    ClusterImage after = image;
+                    world.schedule(
+                            random.between(World.MILLI, maxLatency),
+                            () -> reply.accept(new Reply.Decided(decision, after)));
+                });
     }
 
     /** Reads the image linearizably. */
     public void read(Consumer<Reply> reply) {
-        world.schedule(random.between(World.MILLI, 8 * World.MILLI), () -> {
-            boolean lost = random.chance(unknownFraction);
-            ClusterImage read = image;
-            if (!hasQuorum()) withoutQuorum(reply);
-            else if (lost) world.schedule(TIMEOUT, () -> reply.accept(new Reply.Unknown()));
-            else world.schedule(random.between(World.MILLI, 8 * World.MILLI), () -> reply.accept(new Reply.Decided(new Decision.Accepted(List.of()), read)));
-        });
+        world.schedule(
+                random.between(World.MILLI, 8 * World.MILLI),
+                () -> {
+                    boolean lost = random.chance(unknownFraction);
+                    ClusterImage read = image;
+                    if (!hasQuorum()) {
+                        withoutQuorum(reply);
+                    } else if (lost) {
+                        world.schedule(TIMEOUT, () -> reply.accept(new Reply.Unknown()));
+                    } else {
+                        world.schedule(
+                                random.between(World.MILLI, 8 * World.MILLI),
+                                () ->
+                                        reply.accept(
+                                                new Reply.Decided(
+                                                        new Decision.Accepted(List.of()), read)));
+                    }
+                });
     }
 
     private void withoutQuorum(Consumer<Reply> reply) {
-        if (failsFast) world.schedule(random.between(World.MILLI, maxLatency), () -> reply.accept(new Reply.NoQuorum()));
-        else world.schedule(TIMEOUT, () -> reply.accept(new Reply.Unknown()));
+        if (failsFast) {
+            world.schedule(
+                    random.between(World.MILLI, maxLatency),
+                    () -> reply.accept(new Reply.NoQuorum()));
+        } else {
+            world.schedule(TIMEOUT, () -> reply.accept(new Reply.Unknown()));
+        }
     }
 
     private Decision execute(Command command) {
         Decision decision = bug.decide(image, command);
-        if (command instanceof Command.UnderLease(var leaseEpoch, _) && decision instanceof Decision.Accepted && !leaseEpoch.equals(image.lease().epoch())) {
-            throw new Violation("no command of an earlier lease is accepted", command + " under lease " + image.lease().epoch());
+        if (command instanceof Command.UnderLease(var leaseEpoch, _)
+                && decision instanceof Decision.Accepted
+                && !leaseEpoch.equals(image.lease().epoch())) {
+            throw new Violation(
+                    "no command of an earlier lease is accepted",
+                    command + " under lease " + image.lease().epoch());
         }
         if (decision instanceof Decision.Accepted(List<MetadataRecord> records)) {
             LeaseImage lease = image.lease();
@@ -134,16 +174,34 @@ public final class SimMetadata {
                 image = image.apply(record);
                 if (record instanceof MetadataRecord.PrimaryPromoted promoted) {
                     world.counts.promotions++;
-                    if (command instanceof Command.UnderLease(_, Command.SwitchOver _)) world.counts.switchovers++;
-                    if (command instanceof Command.UnderLease(_, Command.ForcePromote _)) onForcedPromotion.accept(promoted);
-                    world.trace(promoted.epoch().value(), () -> "metadata: " + promoted.primary() + " promoted to epoch " + promoted.epoch());
+                    if (command instanceof Command.UnderLease(_, Command.SwitchOver _)) {
+                        world.counts.switchovers++;
+                    }
+                    if (command instanceof Command.UnderLease(_, Command.ForcePromote _)) {
+                        onForcedPromotion.accept(promoted);
+                    }
+                    world.trace(
+                            promoted.epoch().value(),
+                            () ->
+                                    "metadata: "
+                                            + promoted.primary()
+                                            + " promoted to epoch "
+                                            + promoted.epoch());
                 }
             }
             if (!records.isEmpty()) {
-                if (image.lease().equals(lease)) world.trace(image.metaEpoch(), () -> "metadata: " + command + " -> " + image.groups().values());
+                if (image.lease().equals(lease)) {
+                    world.trace(
+                            image.metaEpoch(),
+                            () -> "metadata: " + command + " -> " + image.groups().values());
+                }
                 onChange.run();
                 ClusterImage seen = image;
-                for (Consumer<ClusterImage> watcher : watchers) world.schedule(random.between(World.MILLI, 30 * World.MILLI), () -> watcher.accept(seen));
+                for (Consumer<ClusterImage> watcher : watchers) {
+                    world.schedule(
+                            random.between(World.MILLI, 30 * World.MILLI),
+                            () -> watcher.accept(seen));
+                }
             }
         } else {
             world.trace(1, () -> "metadata: refused " + command + ": " + decision);

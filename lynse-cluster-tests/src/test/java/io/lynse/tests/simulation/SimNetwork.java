@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A simulated network that delays, duplicates, reorders and drops messages. Connections to processes that are down fail immediately. */
+/**
+ * A simulated network that delays, duplicates, reorders and drops messages. Connections to
+ * processes that are down fail immediately.
+ */
 public final class SimNetwork {
 
     private static final long LATENCY_MIN = 100_000;
@@ -57,10 +60,16 @@ public final class SimNetwork {
         setUnreliability(0, 0, 0);
     }
 
-    /** Returns whether a connection attempt would get "connection refused": the machine is reachable, but no process listens. */
+    /**
+     * Returns whether a connection attempt would get "connection refused": the machine is
+     * reachable, but no process listens.
+     */
     boolean isConnectionRefused(String from, String to) {
         Process process = processes.get(to);
-        return process != null && !process.isListening() && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
+        return process != null
+                && !process.isListening()
+                && !cut.contains(new Link(from, to))
+                && !cut.contains(new Link(to, from));
     }
 
     public boolean isCut(String from, String to) {
@@ -78,14 +87,17 @@ public final class SimNetwork {
         if (cut.contains(link) || random.chance(loss)) return;
         for (int copies = random.chance(duplication) ? 2 : 1; copies > 0; copies--) {
             long at = world.now() + random.between(LATENCY_MIN, LATENCY_MAX);
-            if (random.chance(reordering)) at += random.between(0, 50 * World.MILLI);
-            else {
+            if (random.chance(reordering)) {
+                at += random.between(0, 50 * World.MILLI);
+            } else {
                 at = Math.max(at, lastDelivery.getOrDefault(link, 0L));
                 lastDelivery.put(link, at);
             }
-            world.schedule(at - world.now(), () -> {
-                if (!cut.contains(link)) deliver.run();
-            });
+            world.schedule(
+                    at - world.now(),
+                    () -> {
+                        if (!cut.contains(link)) deliver.run();
+                    });
         }
     }
 

@@ -9,25 +9,32 @@ import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.replication.ReplicationMessage;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.replication.RequestResult;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** A simulated machine with a disk, a clock and an address. It runs one process at a time. Messages that arrive while no process runs are lost. */
+/**
+ * A simulated machine with a disk, a clock and an address. It runs one process at a time. Messages
+ * that arrive while no process runs are lost.
+ */
 public final class SimNode {
 
     /**
      * The response to a request.
      *
-     * @param value the value of the requested key at the time of the response, or null if there is no such row or the request was not a read
+     * @param value the value of the requested key at the time of the response, or null if there is
+     *     no such row or the request was not a read
      * @param epoch the highest epoch that the node had seen when it responded
      * @param assignmentEpoch the epoch of the last assignment that the node had adopted
      */
-    record NodeResponse(RequestResult result, @Nullable Long value, long epoch, long assignmentEpoch) {
+    record NodeResponse(
+            RequestResult result, @Nullable Long value, long epoch, long assignmentEpoch) {
         NodeResponse(RequestResult result, @Nullable Long value, long epoch) {
             this(result, value, epoch, epoch);
         }
@@ -114,7 +121,9 @@ public final class SimNode {
         var started = new SimProcess(simulation, this, settings);
         process = started;
         SimDisk.RebuildMark rebuildMark = disk.rebuildMark();
-        if (rebuildMark != null) started.handle(new Event.CorruptionDetected(rebuildMark.state(), rebuildMark.reason()));
+        if (rebuildMark != null) {
+            started.handle(new Event.CorruptionDetected(rebuildMark.state(), rebuildMark.reason()));
+        }
         group.corruptionChecks.onStart(this, started.dataIntegrity());
     }
 
@@ -146,10 +155,21 @@ public final class SimNode {
         copy.crash(random.between(copy.durable(), copy.last() + 1));
         if (older) copy.markOlderCopyOf(disk);
         disk = copy;
-        trace(7, () -> "is on " + (older ? "an older copy of its disk" : "a copy of the disk of " + copy.node) + ", log to " + disk.last());
+        trace(
+                7,
+                () ->
+                        "is on "
+                                + (older
+                                        ? "an older copy of its disk"
+                                        : "a copy of the disk of " + copy.node)
+                                + ", log to "
+                                + disk.last());
     }
 
-    /** Adopts a copied directory, as an operator would: the node gets a new identity and keeps the log and the persistent state. */
+    /**
+     * Adopts a copied directory, as an operator would: the node gets a new identity and keeps the
+     * log and the persistent state.
+     */
     void adoptCopy(NodeId next) {
         disk = disk.copyAs(next);
         trace(8, () -> "adopts the copy as " + next);
@@ -172,7 +192,8 @@ public final class SimNode {
 
     /** Returns whether the node has lost committed entries, and so must not become the primary. */
     boolean lacksCommitted() {
-        return disk.lacksPreviouslyDurableEntries() || disk.isRolledBack() && !group.oracle.hasCommitted(disk);
+        return disk.lacksPreviouslyDurableEntries()
+                || disk.isRolledBack() && !group.oracle.hasCommitted(disk);
     }
 
     /** Returns whether the node's data is free of corruption, including undetected corruption. */
@@ -226,7 +247,8 @@ public final class SimNode {
     /**
      * Submits a request.
      *
-     * @param request creates the event from the request number; its deadlines are on this node's clock
+     * @param request creates the event from the request number; its deadlines are on this node's
+     *     clock
      */
     void submit(LongFunction<Event> request, int key, Consumer<NodeResponse> reply) {
         if (process != null) process.submit(request, key, reply);

@@ -16,6 +16,9 @@ import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -23,9 +26,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
-/** One run of a node, from start to crash. It hosts the production state machine and executes its effects on the simulated disk and network. */
+/**
+ * One run of a node, from start to crash. It hosts the production state machine and executes its
+ * effects on the simulated disk and network.
+ */
 final class SimProcess {
 
     private record PendingRequest(Consumer<SimNode.NodeResponse> reply, int key) {}
@@ -99,10 +104,11 @@ final class SimProcess {
     // ---- requests
 
     void probe(GroupView view, Consumer<MemberReport> reply) {
-        whenAwake(() -> {
-            handle(new Event.ViewReceived(view, node.uri));
-            if (!ended) reply.accept(report());
-        });
+        whenAwake(
+                () -> {
+                    handle(new Event.ViewReceived(view, node.uri));
+                    if (!ended) reply.accept(report());
+                });
     }
 
     void report(Consumer<MemberReport> reply) {
@@ -125,11 +131,12 @@ final class SimProcess {
      * @param request creates the event from the request number
      */
     void submit(LongFunction<Event> request, int key, Consumer<SimNode.NodeResponse> reply) {
-        whenAwake(() -> {
-            long number = ++lastRequest;
-            pendingRequests.put(number, new PendingRequest(reply, key));
-            handle(request.apply(number));
-        });
+        whenAwake(
+                () -> {
+                    long number = ++lastRequest;
+                    pendingRequests.put(number, new PendingRequest(reply, key));
+                    handle(request.apply(number));
+                });
     }
 
     void receive(MemberImage from, ReplicationMessage message) {
@@ -162,7 +169,9 @@ final class SimProcess {
 
     /** Passes an event to the state machine immediately, even if the process is paused. */
     void handle(Event event) {
-        if (event instanceof Event.Received(var from, var message)) node.group.corruptionChecks.onMessage(node, from, message);
+        if (event instanceof Event.Received(var from, var message)) {
+            node.group.corruptionChecks.onMessage(node, from, message);
+        }
         for (Event delivered : simulation.bug.events(node, event)) {
             if (ended) return;
             var effects = simulation.bug.effects(node, core.on(delivered, node.nanos()));
@@ -207,56 +216,88 @@ final class SimProcess {
             }
             case Effect.Apply(Lsn upTo) -> applyUpTo(upTo.value());
             case Effect.Send(var to, var message) -> {
-                if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep, _)) onStreamStart(to, keep);
-                node.trace(10 + message.getClass().getSimpleName().length(), () -> "-> " + to + " " + message);
+                if (message instanceof ReplicationMessage.Accept(_, _, Lsn keep, _)) {
+                    onStreamStart(to, keep);
+                }
+                node.trace(
+                        10 + message.getClass().getSimpleName().length(),
+                        () -> "-> " + to + " " + message);
                 MemberImage from = node.identity();
-                simulation.sendToNode(node.address, to.uri(), receiver -> receiver.receive(from, message));
-                if (simulation.network.isConnectionRefused(node.address, host(to))) schedule(World.MILLI, () -> handle(new Event.ConnectionRefused(to)));
+                simulation.sendToNode(
+                        node.address, to.uri(), receiver -> receiver.receive(from, message));
+                if (simulation.network.isConnectionRefused(node.address, host(to))) {
+                    schedule(World.MILLI, () -> handle(new Event.ConnectionRefused(to)));
+                }
             }
-            case Effect.Ship(var to, var fence, long stream, Lsn from) -> shipping.start(to, fence, stream, from);
+            case Effect.Ship(var to, var fence, long stream, Lsn from) ->
+                    shipping.start(to, fence, stream, from);
             case Effect.StopShipping(var to) -> shipping.stop(to);
             case Effect.Propose(var command) -> {
                 node.group.corruptionChecks.onProposal(node, command);
                 simulation.metadata(node, command, reply -> schedule(0, () -> handle(reply)));
             }
-            case Effect.ReadGroup() -> simulation.metadata(node, null, reply -> schedule(0, () -> handle(reply)));
+            case Effect.ReadGroup() ->
+                    simulation.metadata(node, null, reply -> schedule(0, () -> handle(reply)));
             case Effect.FetchSnapshot(var from, var epoch, long stream) ->
-                schedule(random.between(20 * World.MILLI, 300 * World.MILLI), () -> fetch(from, epoch, stream));
+                    schedule(
+                            random.between(20 * World.MILLI, 300 * World.MILLI),
+                            () -> fetch(from, epoch, stream));
             case Effect.InstallSnapshot _ -> install();
             case Effect.Reply(long request, var result) -> respond(request, result);
-            case Effect.LogMessage(String what, var member, _) -> node.trace(20, () -> what + (member == null ? "" : " (" + member + ")"));
+            case Effect.LogMessage(String what, var member, _) ->
+                    node.trace(20, () -> what + (member == null ? "" : " (" + member + ")"));
         }
     }
 
     private void onStreamStart(MemberImage follower, Lsn keep) {
         MemberCore.InSyncMembers leading = core.leading();
-        if (leading != null) node.group.oracle.onStreamStart(follower, leading.members().contains(follower), keep.value(), leading.committed().value());
+        if (leading != null) {
+            node.group.oracle.onStreamStart(
+                    follower,
+                    leading.members().contains(follower),
+                    keep.value(),
+                    leading.committed().value());
+        }
     }
 
     private void fsync(Lsn upTo) {
         SimDisk disk = node.disk;
         long truncations = disk.truncations();
-        schedule(node.fsyncTime(), () -> {
-            if (diskFailed || node.disk != disk || disk.truncations() != truncations) return;
-            disk.markDurable(upTo.value());
-            handle(new Event.Fsynced(upTo));
-        });
+        schedule(
+                node.fsyncTime(),
+                () -> {
+                    if (diskFailed || node.disk != disk || disk.truncations() != truncations) {
+                        return;
+                    }
+                    disk.markDurable(upTo.value());
+                    handle(new Event.Fsynced(upTo));
+                });
     }
 
     private static SimEntry entry(Frame frame) {
         RequestKey id = frame.writeId();
-        return id == null ? SimEntry.checksum(frame.entryEpoch(), frame.lsn().value()) : new SimEntry(frame.entryEpoch(), id, (SimEntry.Change) frame.payload(), frame.index() + 1);
+        return id == null
+                ? SimEntry.checksum(frame.entryEpoch(), frame.lsn().value())
+                : new SimEntry(
+                        frame.entryEpoch(),
+                        id,
+                        (SimEntry.Change) frame.payload(),
+                        frame.index() + 1);
     }
 
     /** Simulates a scrub, which verifies all rows and files against their stored checksums. */
     private void verify(Lsn lsn) {
         SimDisk disk = node.disk;
-        schedule(random.between(20 * World.MILLI, 300 * World.MILLI), () -> {
-            if (node.disk != disk) return;
-            handle(rows.hasDetectableCorruption() || disk.hasDetectableCorruption()
-                    ? new Event.CorruptionDetected(DataIntegrity.DAMAGED, "a row is not what was written")
-                    : new Event.Verified(lsn));
-        });
+        schedule(
+                random.between(20 * World.MILLI, 300 * World.MILLI),
+                () -> {
+                    if (node.disk != disk) return;
+                    handle(
+                            rows.hasDetectableCorruption() || disk.hasDetectableCorruption()
+                                    ? new Event.CorruptionDetected(
+                                            DataIntegrity.DAMAGED, "a row is not what was written")
+                                    : new Event.Verified(lsn));
+                });
     }
 
     void respond(long request, RequestResult result) {
@@ -264,27 +305,57 @@ final class SimProcess {
         if (pending == null) return;
         if (result instanceof RequestResult.Readable && rows.isDetectablyCorrupt(pending.key)) {
             // A row is verified against its checksum before it is returned.
-            pending.reply.accept(new SimNode.NodeResponse(new RequestResult.Rejected(new LynseError.Unavailable("row " + pending.key + " is damaged", Duration.ofSeconds(1))), null, 0));
-            schedule(0, () -> handle(new Event.CorruptionDetected(DataIntegrity.DAMAGED, "row " + pending.key + " is not what was written")));
+            pending.reply.accept(
+                    new SimNode.NodeResponse(
+                            new RequestResult.Rejected(
+                                    new LynseError.Unavailable(
+                                            "row " + pending.key + " is damaged",
+                                            Duration.ofSeconds(1))),
+                            null,
+                            0));
+            schedule(
+                    0,
+                    () ->
+                            handle(
+                                    new Event.CorruptionDetected(
+                                            DataIntegrity.DAMAGED,
+                                            "row " + pending.key + " is not what was written")));
             return;
         }
-        if (result instanceof RequestResult.Readable && rows.isCorrupt(pending.key)) world.counts.corruptReads++;
+        if (result instanceof RequestResult.Readable && rows.isCorrupt(pending.key)) {
+            world.counts.corruptReads++;
+        }
         PersistentState persistentState = node.disk.state;
-        Epoch assignmentEpoch = persistentState.assignment() == null ? Epoch.NONE : persistentState.assignment().view().primaryEpoch();
+        Epoch assignmentEpoch =
+                persistentState.assignment() == null
+                        ? Epoch.NONE
+                        : persistentState.assignment().view().primaryEpoch();
         Long value = result instanceof RequestResult.Readable ? rows.value(pending.key) : null;
-        pending.reply.accept(new SimNode.NodeResponse(result, value, persistentState.seenEpoch().value(), assignmentEpoch.value()));
+        pending.reply.accept(
+                new SimNode.NodeResponse(
+                        result,
+                        value,
+                        persistentState.seenEpoch().value(),
+                        assignmentEpoch.value()));
     }
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {
         SimNode source = simulation.node(from);
         if (source == null || !canServeSnapshot(source)) {
-            schedule(World.SECOND, () -> {
-                if (new MemberCore.NeededSnapshot(epoch, stream).equals(core.neededSnapshot())) fetch(from, epoch, stream);
-            });
+            schedule(
+                    World.SECOND,
+                    () -> {
+                        if (new MemberCore.NeededSnapshot(epoch, stream)
+                                .equals(core.neededSnapshot())) {
+                            fetch(from, epoch, stream);
+                        }
+                    });
             return;
         }
         if (source.disk.hasDetectableCorruption() && simulation.bug.verifiesSnapshots()) {
-            source.deliver(new Event.CorruptionDetected(DataIntegrity.DAMAGED, "a file is not what was written"));
+            source.deliver(
+                    new Event.CorruptionDetected(
+                            DataIntegrity.DAMAGED, "a file is not what was written"));
             return;
         }
         var snapshot = new SimDisk(node.disk.node);
@@ -295,8 +366,10 @@ final class SimProcess {
     }
 
     private boolean canServeSnapshot(SimNode source) {
-        return source.isUp() && source.disk.rebuildMark() == null
-                && !simulation.network.isCut(node.address, source.address) && !simulation.network.isCut(source.address, node.address);
+        return source.isUp()
+                && source.disk.rebuildMark() == null
+                && !simulation.network.isCut(node.address, source.address)
+                && !simulation.network.isCut(source.address, node.address);
     }
 
     void install() {
@@ -319,40 +392,60 @@ final class SimProcess {
     private void applyNext() {
         if (applying || applied >= applyTo) return;
         applying = true;
-        schedule(node.applyTime(), () -> {
-            applying = false;
-            if (applied >= applyTo || !node.disk.has(applied + 1)) return;
-            SimEntry entry = node.disk.entry(applied + 1);
-            node.group.oracle.onApply(node, applied + 1, entry);
-            applied++;
-            handle(new Event.Applied(new Lsn(applied), entry.sentId(), rows.apply(applied, entry)));
-            if (entry.isChecksum() && !ended) computeChecksum();
-            applyNext();
-        });
+        schedule(
+                node.applyTime(),
+                () -> {
+                    applying = false;
+                    if (applied >= applyTo || !node.disk.has(applied + 1)) return;
+                    SimEntry entry = node.disk.entry(applied + 1);
+                    node.group.oracle.onApply(node, applied + 1, entry);
+                    applied++;
+                    handle(
+                            new Event.Applied(
+                                    new Lsn(applied), entry.sentId(), rows.apply(applied, entry)));
+                    if (entry.isChecksum() && !ended) computeChecksum();
+                    applyNext();
+                });
     }
 
     private void computeChecksum() {
         SimDisk disk = node.disk;
         var lsn = new Lsn(applied);
         SimRows.RowsChecksum checksum = rows.checksum();
-        if (node.group.oracle.isOnCurrentBranch(node.disk, applied)) node.group.corruptionChecks.onChecksum(node, lsn.value(), checksum);
-        schedule(random.between(World.MILLI, 20 * World.MILLI), () -> {
-            if (node.disk == disk) handle(new Event.ChecksumComputed(lsn, simulation.bug.checksumsLate(node) ? rows.checksum() : checksum));
-        });
+        if (node.group.oracle.isOnCurrentBranch(node.disk, applied)) {
+            node.group.corruptionChecks.onChecksum(node, lsn.value(), checksum);
+        }
+        schedule(
+                random.between(World.MILLI, 20 * World.MILLI),
+                () -> {
+                    if (node.disk == disk) {
+                        handle(
+                                new Event.ChecksumComputed(
+                                        lsn,
+                                        simulation.bug.checksumsLate(node)
+                                                ? rows.checksum()
+                                                : checksum));
+                    }
+                });
     }
 
     // ---- time
 
     private void whenAwake(Runnable work) {
-        if (paused) deferred.add(work);
-        else if (!ended) work.run();
+        if (paused) {
+            deferred.add(work);
+        } else if (!ended) work.run();
     }
 
-    /** Schedules work. It is dropped if the process ends, and deferred while the process is paused. */
+    /**
+     * Schedules work. It is dropped if the process ends, and deferred while the process is paused.
+     */
     private void schedule(long delay, Runnable work) {
-        world.schedule(delay, () -> {
-            if (!ended) whenAwake(work);
-        });
+        world.schedule(
+                delay,
+                () -> {
+                    if (!ended) whenAwake(work);
+                });
     }
 
     private static String host(MemberImage member) {

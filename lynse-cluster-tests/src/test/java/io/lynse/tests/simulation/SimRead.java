@@ -7,11 +7,16 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.RequestResult;
-import java.time.Duration;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 
-/** One read of one group through a coordinator. It retries until a member responds or the deadline passes. */
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * One read of one group through a coordinator. It retries until a member responds or the deadline
+ * passes.
+ */
 final class SimRead {
 
     /** The time after which an unresponsive node, or the metadata, counts as unavailable. */
@@ -22,7 +27,8 @@ final class SimRead {
     /**
      * The result that a client receives.
      *
-     * @param unconfirmed why the read could not be confirmed as current, or empty if it was confirmed
+     * @param unconfirmed why the read could not be confirmed as current, or empty if it was
+     *     confirmed
      */
     record Result(SimNode.NodeResponse response, String unconfirmed) {}
 
@@ -42,7 +48,14 @@ final class SimRead {
      *
      * @param deadline on the coordinator's clock
      */
-    SimRead(SimCoordinator coordinator, Simulation simulation, ShardGroupId group, int key, ReadAttempts first, long deadline, Consumer<Result> reply) {
+    SimRead(
+            SimCoordinator coordinator,
+            Simulation simulation,
+            ShardGroupId group,
+            int key,
+            ReadAttempts first,
+            long deadline,
+            Consumer<Result> reply) {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.group = group;
@@ -55,12 +68,22 @@ final class SimRead {
     void tryNext() {
         if (done) return;
         if (coordinator.nanos() - deadline >= 0) {
-            finish(new Result(new SimNode.NodeResponse(new RequestResult.Unknown("deadline"), null, 0), ""));
+            finish(
+                    new Result(
+                            new SimNode.NodeResponse(
+                                    new RequestResult.Unknown("deadline"), null, 0),
+                            ""));
             return;
         }
         switch (attempts.next(coordinator.group(group), _ -> false, coordinator.whyNoPromotion())) {
             case ReadAttempts.Next.Read(var member, Epoch epoch) ->
-                send(member, epoch, attempts.requirement() == ReadAttempts.Requirement.STRONG ? Event.Consistency.STRONG : Event.Consistency.DEFAULT, "");
+                    send(
+                            member,
+                            epoch,
+                            attempts.requirement() == ReadAttempts.Requirement.STRONG
+                                    ? Event.Consistency.STRONG
+                                    : Event.Consistency.DEFAULT,
+                            "");
             case ReadAttempts.Next.ReadUnconfirmed(var member, Epoch epoch, String reason) -> {
                 simulation.checkUnconfirmedReadAllowed(coordinator);
                 send(member, epoch, Event.Consistency.UNCONFIRMED, reason);
@@ -69,19 +92,41 @@ final class SimRead {
         }
     }
 
-    private void send(MemberImage member, Epoch epoch, Event.Consistency consistency, String reason) {
+    private void send(
+            MemberImage member, Epoch epoch, Event.Consistency consistency, String reason) {
         int number = ++attempt;
         target = member;
-        if (simulation.network.isConnectionRefused(coordinator.address, member.uri().substring("http://".length()))) {
+        if (simulation.network.isConnectionRefused(
+                coordinator.address, member.uri().substring("http://".length()))) {
             coordinator.suspect(group, member.uri());
             onFailure(number);
             return;
         }
         long timeout = Math.min(deadline - coordinator.nanos(), ATTEMPT_TIMEOUT);
-        simulation.sendToNode(coordinator.address, member.uri(), node -> node.submit(
-                request -> new Event.Read(request, new Fence(group, epoch), consistency, node.nanos() + timeout),
-                key,
-                response -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> onResponse(number, new Result(response, reason))))));
+        simulation.sendToNode(
+                coordinator.address,
+                member.uri(),
+                node ->
+                        node.submit(
+                                request ->
+                                        new Event.Read(
+                                                request,
+                                                new Fence(group, epoch),
+                                                consistency,
+                                                node.nanos() + timeout),
+                                key,
+                                response ->
+                                        simulation.network.send(
+                                                node.address,
+                                                coordinator.address,
+                                                () ->
+                                                        coordinator.whenUp(
+                                                                () ->
+                                                                        onResponse(
+                                                                                number,
+                                                                                new Result(
+                                                                                        response,
+                                                                                        reason))))));
         coordinator.schedule(timeout, () -> onFailure(number));
     }
 
@@ -92,10 +137,16 @@ final class SimRead {
             return;
         }
         if (!result.unconfirmed.isEmpty()) simulation.world.counts.unconfirmedReads++;
-        finish(new Result(result.response, simulation.bug.reportedUnconfirmedReason(result.unconfirmed)));
+        finish(
+                new Result(
+                        result.response,
+                        simulation.bug.reportedUnconfirmedReason(result.unconfirmed)));
     }
 
-    /** Handles a failed attempt. The coordinator refreshes its image before the retry, because the primary may have changed. */
+    /**
+     * Handles a failed attempt. The coordinator refreshes its image before the retry, because the
+     * primary may have changed.
+     */
     private void onFailure(int number) {
         if (done || number != attempt) return;
         attempts = attempts.afterFailure(target);

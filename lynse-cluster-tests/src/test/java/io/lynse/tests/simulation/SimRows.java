@@ -4,11 +4,16 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.Checksum;
 import io.lynse.shard.replication.MemberLog.CachedWrite;
 import io.lynse.shard.replication.RequestKey;
-import java.util.LinkedHashMap;
-import java.util.TreeMap;
+
 import org.jspecify.annotations.Nullable;
 
-/** The applied state of a simulated node: its rows, its cached write results, and any injected corruption. */
+import java.util.LinkedHashMap;
+import java.util.TreeMap;
+
+/**
+ * The applied state of a simulated node: its rows, its cached write results, and any injected
+ * corruption.
+ */
 final class SimRows {
 
     /**
@@ -26,25 +31,32 @@ final class SimRows {
     record RowsChecksum(long value) implements Checksum {}
 
     private final TreeMap<Integer, Long> values = new TreeMap<>();
-    private final TreeMap<Integer, CorruptValue> corruptRows = new TreeMap<>(); // the corrupt values of rows, until they are overwritten
+    // The corrupt values of rows, until they are overwritten.
+    private final TreeMap<Integer, CorruptValue> corruptRows = new TreeMap<>();
     private final LinkedHashMap<RequestKey, CachedWrite> results = new LinkedHashMap<>();
 
-    /** Applies an entry. Its condition is evaluated only against the applied state. An entry whose write id was already applied changes nothing. */
+    /**
+     * Applies an entry. Its condition is evaluated only against the applied state. An entry whose
+     * write id was already applied changes nothing.
+     */
     SimEntry.Done apply(long lsn, SimEntry entry) {
         if (entry.isChecksum()) return new SimEntry.Done(true);
         CachedWrite cached = results.get(entry.writeId());
         if (cached != null) return (SimEntry.Done) cached.outcome();
         SimEntry.Change change = entry.change();
         boolean exists = values.containsKey(change.key());
-        boolean done = switch (change.kind()) {
-            case ADD -> !exists;
-            case PUT -> true;
-            case DELETE -> exists;
-            case CHECKSUM -> throw new IllegalArgumentException("a checksum entry changes nothing");
-        };
+        boolean done =
+                switch (change.kind()) {
+                    case ADD -> !exists;
+                    case PUT -> true;
+                    case DELETE -> exists;
+                    case CHECKSUM ->
+                            throw new IllegalArgumentException("a checksum entry changes nothing");
+                };
         if (done) corruptRows.remove(change.key());
-        if (done && change.kind() == SimEntry.Kind.DELETE) values.remove(change.key());
-        else if (done) values.put(change.key(), change.value());
+        if (done && change.kind() == SimEntry.Kind.DELETE) {
+            values.remove(change.key());
+        } else if (done) values.put(change.key(), change.value());
         var outcome = new SimEntry.Done(done);
         results.put(entry.writeId(), new CachedWrite(new Lsn(lsn), outcome));
         return outcome;

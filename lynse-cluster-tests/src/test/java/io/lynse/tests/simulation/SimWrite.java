@@ -9,10 +9,14 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.shard.replication.RequestResult;
+
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** One write to one group through a coordinator. It retries until the group responds or the deadline passes. */
+/**
+ * One write to one group through a coordinator. It retries until the group responds or the deadline
+ * passes.
+ */
 final class SimWrite {
 
     private static final long ATTEMPT_TIMEOUT = 1_200 * World.MILLI;
@@ -35,7 +39,14 @@ final class SimWrite {
      * @param deadline on the coordinator's clock
      */
     SimWrite(
-            SimCoordinator coordinator, Simulation simulation, ShardGroupId group, RequestKey id, SimEntry.Change change, int frames, long deadline, Consumer<RequestResult> reply) {
+            SimCoordinator coordinator,
+            Simulation simulation,
+            ShardGroupId group,
+            RequestKey id,
+            SimEntry.Change change,
+            int frames,
+            long deadline,
+            Consumer<RequestResult> reply) {
         this.coordinator = coordinator;
         this.simulation = simulation;
         this.group = group;
@@ -50,7 +61,10 @@ final class SimWrite {
         if (done) return;
         if (coordinator.nanos() - deadline >= 0) {
             LynseError error = attempts.deadlineError(group.value());
-            finish(error instanceof LynseError.OutcomeUnknown ? new RequestResult.Unknown("deadline") : new RequestResult.Rejected(error));
+            finish(
+                    error instanceof LynseError.OutcomeUnknown
+                            ? new RequestResult.Unknown("deadline")
+                            : new RequestResult.Rejected(error));
             return;
         }
         switch (attempts.next(coordinator.group(group))) {
@@ -61,23 +75,50 @@ final class SimWrite {
 
     private void send(MemberImage primary, Epoch epoch) {
         int number = ++attempt;
-        if (simulation.network.isConnectionRefused(coordinator.address, primary.uri().substring("http://".length()))) {
+        if (simulation.network.isConnectionRefused(
+                coordinator.address, primary.uri().substring("http://".length()))) {
             coordinator.suspect(group, primary.uri());
-            attempts = attempts.onConnectFailed(new LynseError.Unavailable("connection refused", Duration.ofSeconds(1)));
+            attempts =
+                    attempts.onConnectFailed(
+                            new LynseError.Unavailable(
+                                    "connection refused", Duration.ofSeconds(1)));
             retryAfterBackoff();
             return;
         }
         long timeout = Math.min(deadline - coordinator.nanos(), ATTEMPT_TIMEOUT);
-        simulation.sendToNode(coordinator.address, primary.uri(), node -> node.submit(
-                request -> new Event.Write(request, new Fence(group, epoch), simulation.bug.writeIdForAttempt(id, number), change, frames, node.nanos() + timeout),
-                change.key(),
-                response -> simulation.network.send(node.address, coordinator.address, () -> coordinator.whenUp(() -> onResponse(number, response.result(), epoch)))));
-        coordinator.schedule(timeout, () -> {
-            if (done || number != attempt) return;
-            attempts = simulation.bug.afterNoResponse(attempts);
-            attempt++;
-            tryNext();
-        });
+        simulation.sendToNode(
+                coordinator.address,
+                primary.uri(),
+                node ->
+                        node.submit(
+                                request ->
+                                        new Event.Write(
+                                                request,
+                                                new Fence(group, epoch),
+                                                simulation.bug.writeIdForAttempt(id, number),
+                                                change,
+                                                frames,
+                                                node.nanos() + timeout),
+                                change.key(),
+                                response ->
+                                        simulation.network.send(
+                                                node.address,
+                                                coordinator.address,
+                                                () ->
+                                                        coordinator.whenUp(
+                                                                () ->
+                                                                        onResponse(
+                                                                                number,
+                                                                                response.result(),
+                                                                                epoch)))));
+        coordinator.schedule(
+                timeout,
+                () -> {
+                    if (done || number != attempt) return;
+                    attempts = simulation.bug.afterNoResponse(attempts);
+                    attempt++;
+                    tryNext();
+                });
     }
 
     private void onResponse(int number, RequestResult response, Epoch epoch) {
@@ -92,7 +133,8 @@ final class SimWrite {
                         attempt++;
                         retryAfterBackoff();
                     }
-                    case WriteAttempts.Verdict.Failed(var failed) -> finish(new RequestResult.Rejected(failed));
+                    case WriteAttempts.Verdict.Failed(var failed) ->
+                            finish(new RequestResult.Rejected(failed));
                 }
             }
             case RequestResult.Unknown _ when number == attempt -> {

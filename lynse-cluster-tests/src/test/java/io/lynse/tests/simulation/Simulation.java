@@ -9,6 +9,9 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationSettings;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** One run of a simulated cluster, with shard groups of up to three members, coordinators, metadata and clients. A period of random faults is followed by a fault-free period and the final checks. */
+/**
+ * One run of a simulated cluster, with shard groups of up to three members, coordinators, metadata
+ * and clients. A period of random faults is followed by a fault-free period and the final checks.
+ */
 public final class Simulation {
 
     /**
@@ -55,7 +60,12 @@ public final class Simulation {
      *
      * @param otherSize the size of the second group, or 0 if there is none
      */
-    private record Shape(Durability durability, int size, int otherSize, double trimProbability, int applyLagMax) {
+    private record Shape(
+            Durability durability,
+            int size,
+            int otherSize,
+            double trimProbability,
+            int applyLagMax) {
 
         static Shape random(RandomSource random) {
             boolean mirrors = !random.chance(0.08);
@@ -65,7 +75,8 @@ public final class Simulation {
             double trimProbability = random.chance(0.5) ? 0.5 : 0;
             int applyLagMax = random.chance(0.3) ? 3 : 1_000;
             boolean twoGroups = random.chance(0.4);
-            var durability = new Durability(mirrors, twoGroups ? Math.min(minActive, other) : minActive);
+            var durability =
+                    new Durability(mirrors, twoGroups ? Math.min(minActive, other) : minActive);
             return new Shape(durability, size, twoGroups ? other : 0, trimProbability, applyLagMax);
         }
     }
@@ -76,7 +87,8 @@ public final class Simulation {
         return new Simulation(1, PlantedBug.NONE, Boolean.getBoolean("lynse.trace"), _ -> shape);
     }
 
-    private Simulation(long seed, PlantedBug bug, boolean printTrace, Function<RandomSource, Shape> shapes) {
+    private Simulation(
+            long seed, PlantedBug bug, boolean printTrace, Function<RandomSource, Shape> shapes) {
         world = new World(seed, printTrace);
         this.bug = bug;
         network = new SimNetwork(world);
@@ -87,14 +99,28 @@ public final class Simulation {
         trimProbability = shape.trimProbability();
         durability = shape.durability();
         groups.add(new SimGroup(this, new ShardGroupId("sg0"), 'n', shape.size()));
-        if (shape.otherSize() > 0) groups.add(new SimGroup(this, new ShardGroupId("sg1"), 'm', shape.otherSize()));
-        metadata = new SimMetadata(world, bug, ClusterImage.initial("simulated", 8, durability, groups.stream().map(SimGroup::initial).toList()), this::checkInSyncMembers, this::onForcedPromotion);
+        if (shape.otherSize() > 0) {
+            groups.add(new SimGroup(this, new ShardGroupId("sg1"), 'm', shape.otherSize()));
+        }
+        metadata =
+                new SimMetadata(
+                        world,
+                        bug,
+                        ClusterImage.initial(
+                                "simulated",
+                                8,
+                                durability,
+                                groups.stream().map(SimGroup::initial).toList()),
+                        this::checkInSyncMembers,
+                        this::onForcedPromotion);
         for (SimGroup group : groups) {
             group.start(settings(shape.applyLagMax()));
             for (SimNode node : group.nodes) nodes.put(node.uri, node);
         }
         int coordinatorCount = 2 + random.below(2);
-        for (int i = 0; i < coordinatorCount; i++) coordinators.add(new SimCoordinator(this, "c" + (i + 1)));
+        for (int i = 0; i < coordinatorCount; i++) {
+            coordinators.add(new SimCoordinator(this, "c" + (i + 1)));
+        }
         int keys = 3 + random.below(10);
         for (int i = 0; i < 5; i++) clients.add(new SimClient(this, i + 1, keys));
         faults = new FaultScheduler(this, List.copyOf(nodes.values()), coordinators);
@@ -103,8 +129,15 @@ public final class Simulation {
 
     private ReplicationSettings settings(int applyLagMax) {
         return new ReplicationSettings(
-                Duration.ofMillis(600), Duration.ofMillis(250), Duration.ofMillis(400), Duration.ofSeconds(3), Duration.ofSeconds(3), Duration.ofSeconds(2),
-                200, 100_000, applyLagMax);
+                Duration.ofMillis(600),
+                Duration.ofMillis(250),
+                Duration.ofMillis(400),
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(2),
+                200,
+                100_000,
+                applyLagMax);
     }
 
     static Outcome run(long seed) {
@@ -119,7 +152,12 @@ public final class Simulation {
     public static Outcome run(long seed, PlantedBug bug, boolean printTrace) {
         var simulation = new Simulation(seed, bug, printTrace, Shape::random);
         simulation.run();
-        return new Outcome(simulation.world.hash(), simulation.world.counts, simulation.groups.stream().mapToInt(group -> group.oracle.acknowledgedCount()).sum());
+        return new Outcome(
+                simulation.world.hash(),
+                simulation.world.counts,
+                simulation.groups.stream()
+                        .mapToInt(group -> group.oracle.acknowledgedCount())
+                        .sum());
     }
 
     private void run() {
@@ -132,7 +170,10 @@ public final class Simulation {
         heal().forEach(this::checkFailover);
     }
 
-    /** Runs without faults, stops the clients and checks the final state. Returns the groups that need no operator. */
+    /**
+     * Runs without faults, stops the clients and checks the final state. Returns the groups that
+     * need no operator.
+     */
     List<SimGroup> heal() {
         runFor(RECOVERY_PERIOD);
         stopClients();
@@ -149,17 +190,25 @@ public final class Simulation {
     }
 
     private boolean checkRecovered(SimGroup group) {
-        // Wait for this group alone, because a checksum entry can be in flight at any time and another group may never become idle.
-        for (int i = 0; i < 20 && !group.allApplied(); i++) world.runUntil(world.now() + 50 * World.MILLI);
+        // Wait for this group alone, because a checksum entry can be in flight at any time and
+        // another group may never become idle.
+        for (int i = 0; i < 20 && !group.allApplied(); i++) {
+            world.runUntil(world.now() + 50 * World.MILLI);
+        }
         return group.checkRecovered();
     }
 
-    /** Checks that the primary of a healthy cluster is replaced quickly after it crashes or hangs. */
+    /**
+     * Checks that the primary of a healthy cluster is replaced quickly after it crashes or hangs.
+     */
     private void checkFailover(SimGroup group) {
         ShardGroupImage before = group.image();
         network.healAll();
         world.runUntil(world.now() + 3 * World.SECOND);
-        if (!group.image().epoch().equals(before.epoch())) throw new Violation("a healthy primary is not replaced", before + " became " + group.image());
+        if (!group.image().epoch().equals(before.epoch())) {
+            throw new Violation(
+                    "a healthy primary is not replaced", before + " became " + group.image());
+        }
         SimNode primary = group.primary();
         if (group.nodes.size() == 1) {
             checkSoleMemberRestart(group, primary);
@@ -167,31 +216,71 @@ public final class Simulation {
         }
         if (before.activeMembers().size() < 2) return;
         boolean dies = finalCheckRandom.chance(0.7);
-        world.trace(50, () -> "calm is over: " + primary.address + (dies ? " dies" : " hangs") + ", leader " + (leader() == null ? "none" : leader().address));
-        if (dies) primary.crash();
-        else primary.pause();
+        world.trace(
+                50,
+                () ->
+                        "calm is over: "
+                                + primary.address
+                                + (dies ? " dies" : " hangs")
+                                + ", leader "
+                                + (leader() == null ? "none" : leader().address));
+        if (dies) {
+            primary.crash();
+        } else {
+            primary.pause();
+        }
         world.runUntil(world.now() + (dies ? CRASH_FAILOVER_MAX : HANG_FAILOVER_MAX));
-        if (group.image().epoch().equals(before.epoch())) throw new Violation(dies ? "a dead primary is replaced immediately" : "an unresponsive primary is replaced", before.toString());
+        if (group.image().epoch().equals(before.epoch())) {
+            throw new Violation(
+                    dies
+                            ? "a dead primary is replaced immediately"
+                            : "an unresponsive primary is replaced",
+                    before.toString());
+        }
     }
 
-    /** Checks that the only member of a group is promoted quickly after a restart, in the next epoch and with all its data. */
+    /**
+     * Checks that the only member of a group is promoted quickly after a restart, in the next epoch
+     * and with all its data.
+     */
     private void checkSoleMemberRestart(SimGroup group, SimNode only) {
         ShardGroupImage before = group.image();
         only.crash();
         only.start();
         world.runUntil(world.now() + HANG_FAILOVER_MAX);
         if (!group.image().epoch().equals(before.epoch().next()) || only.leading() == null) {
-            throw new Violation("a restarted sole member is promoted again", before + " became " + group.image());
+            throw new Violation(
+                    "a restarted sole member is promoted again",
+                    before + " became " + group.image());
         }
-        for (int i = 0; i < 20 && !group.allApplied(); i++) world.runUntil(world.now() + 50 * World.MILLI);
-        if (!group.allApplied()) throw new Violation("replicas are equal", only.address + " applied " + only.applied());
+        for (int i = 0; i < 20 && !group.allApplied(); i++) {
+            world.runUntil(world.now() + 50 * World.MILLI);
+        }
+        if (!group.allApplied()) {
+            throw new Violation("replicas are equal", only.address + " applied " + only.applied());
+        }
     }
 
-    /** Returns the coordinator that holds the lease by its own clock, or null. There is at most one (rule 14 in docs/internals/replication-model.md), apart from a coordinator whose clock was suspended. */
+    /**
+     * Returns the coordinator that holds the lease by its own clock, or null. There is at most one
+     * (rule 14 in docs/internals/replication-model.md), apart from a coordinator whose clock was
+     * suspended.
+     */
     @Nullable SimCoordinator leader() {
-        List<SimCoordinator> leading = coordinators.stream().filter(coordinator -> coordinator.leaderEpoch().isPresent()).toList();
-        List<SimCoordinator> withReliableClock = leading.stream().filter(coordinator -> !coordinator.clockWasSuspended()).toList();
-        if (withReliableClock.size() > 1) throw new Violation("at most one coordinator is the leader", withReliableClock.stream().map(coordinator -> coordinator.address).toList().toString());
+        List<SimCoordinator> leading =
+                coordinators.stream()
+                        .filter(coordinator -> coordinator.leaderEpoch().isPresent())
+                        .toList();
+        List<SimCoordinator> withReliableClock =
+                leading.stream().filter(coordinator -> !coordinator.clockWasSuspended()).toList();
+        if (withReliableClock.size() > 1) {
+            throw new Violation(
+                    "at most one coordinator is the leader",
+                    withReliableClock.stream()
+                            .map(coordinator -> coordinator.address)
+                            .toList()
+                            .toString());
+        }
         return withReliableClock.isEmpty() ? null : withReliableClock.getFirst();
     }
 
@@ -229,7 +318,9 @@ public final class Simulation {
 
     void sendToCoordinator(String from, String to, Consumer<SimCoordinator> deliver) {
         for (SimCoordinator coordinator : coordinators) {
-            if (coordinator.address.equals(to)) network.send(from, to, () -> coordinator.whenUp(() -> deliver.accept(coordinator)));
+            if (coordinator.address.equals(to)) {
+                network.send(from, to, () -> coordinator.whenUp(() -> deliver.accept(coordinator)));
+            }
         }
     }
 
@@ -243,16 +334,27 @@ public final class Simulation {
 
     /** Reads the metadata linearizably. */
     void readMetadata(String from, Consumer<SimMetadata.Reply> reply) {
-        if (network.isCut(from, "metadata") || network.isCut("metadata", from)) world.schedule(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
-        else metadata.read(reply);
+        if (network.isCut(from, "metadata") || network.isCut("metadata", from)) {
+            world.schedule(700 * World.MILLI, () -> reply.accept(new SimMetadata.Reply.Unknown()));
+        } else {
+            metadata.read(reply);
+        }
     }
 
-    /** Checks that a coordinator may fall back to an unconfirmed read: it must have lost contact with the metadata for long enough. */
+    /**
+     * Checks that a coordinator may fall back to an unconfirmed read: it must have lost contact
+     * with the metadata for long enough.
+     */
     void checkUnconfirmedReadAllowed(SimCoordinator coordinator) {
         long sinceContact = world.now() - coordinator.lastMetadataContact();
         // The coordinator's clock may run 5% fast.
         if (sinceContact < SimRead.FAILURE_DETECTION_TIME.toNanos() * 9 / 10) {
-            throw new Violation("no unconfirmed read while a failover is possible", coordinator.address + " last reached the metadata " + sinceContact / World.MILLI + " ms ago");
+            throw new Violation(
+                    "no unconfirmed read while a failover is possible",
+                    coordinator.address
+                            + " last reached the metadata "
+                            + sinceContact / World.MILLI
+                            + " ms ago");
         }
     }
 
@@ -262,12 +364,21 @@ public final class Simulation {
      * @param command the command to propose, or null for a read
      */
     void metadata(SimNode node, @Nullable Command command, Consumer<Event> reply) {
-        Consumer<SimMetadata.Reply> event = response -> reply.accept(switch (response) {
-            case SimMetadata.Reply.Decided(_, ClusterImage after) -> new Event.GroupRead(after.group(node.group.id));
-            case SimMetadata.Reply.NoQuorum(), SimMetadata.Reply.Unknown() -> new Event.GroupUnknown();
-        });
-        if (command != null) sendToMetadata(node.address, command, event);
-        else readMetadata(node.address, event);
+        Consumer<SimMetadata.Reply> event =
+                response ->
+                        reply.accept(
+                                switch (response) {
+                                    case SimMetadata.Reply.Decided(_, ClusterImage after) ->
+                                            new Event.GroupRead(after.group(node.group.id));
+                                    case SimMetadata.Reply.NoQuorum(),
+                                            SimMetadata.Reply.Unknown() ->
+                                            new Event.GroupUnknown();
+                                });
+        if (command != null) {
+            sendToMetadata(node.address, command, event);
+        } else {
+            readMetadata(node.address, event);
+        }
     }
 
     /**

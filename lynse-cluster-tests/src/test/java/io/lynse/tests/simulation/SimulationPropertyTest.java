@@ -2,15 +2,19 @@ package io.lynse.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 
-/** Checks that no seed violates an invariant. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. {@code -Dlynse.trace=true} prints the trace. */
+/**
+ * Checks that no seed violates an invariant. {@code -Dlynse.seeds=N} runs N consecutive seeds
+ * starting at {@code -Dlynse.seed=S}. {@code -Dlynse.trace=true} prints the trace.
+ */
 class SimulationPropertyTest {
 
     private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
@@ -26,7 +30,8 @@ class SimulationPropertyTest {
     @Test
     void noInvariantIsViolated() {
         LongStream seeds = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
-        List<Run> runs = (TRACE ? seeds : seeds.parallel()).mapToObj(SimulationPropertyTest::run).toList();
+        List<Run> runs =
+                (TRACE ? seeds : seeds.parallel()).mapToObj(SimulationPropertyTest::run).toList();
         var passed = new ArrayList<World.Counts>();
         int failed = 0;
         for (Run run : runs) {
@@ -34,7 +39,13 @@ class SimulationPropertyTest {
                 case Run.Passed(var counts) -> passed.add(counts);
                 case Run.Failed(long seed, var cause) -> {
                     failed++;
-                    System.out.println("seed " + seed + ": " + (cause instanceof Violation ? cause.getMessage() : cause.toString()));
+                    System.out.println(
+                            "seed "
+                                    + seed
+                                    + ": "
+                                    + (cause instanceof Violation
+                                            ? cause.getMessage()
+                                            : cause.toString()));
                     if (!(cause instanceof Violation)) cause.printStackTrace(System.out);
                 }
             }
@@ -46,7 +57,10 @@ class SimulationPropertyTest {
         print("promotions", passed, counts -> counts.promotions);
         print("switchovers among them", passed, counts -> counts.switchovers);
         print("forced promotions among them", passed, counts -> counts.forcedPromotions);
-        print("writes lost by forced promotions", passed, counts -> counts.writesLostByForcedPromotion);
+        print(
+                "writes lost by forced promotions",
+                passed,
+                counts -> counts.writesLostByForcedPromotion);
         print("reads from a lost history branch", passed, counts -> counts.lostBranchReads);
         print("writes over several groups", passed, counts -> counts.writesOverGroups);
         print("partial writes among them", passed, counts -> counts.partialWrites);
@@ -59,8 +73,14 @@ class SimulationPropertyTest {
         print("injected corruptions", passed, counts -> counts.corruptions);
         print("reads of undetectably corrupt rows", passed, counts -> counts.corruptReads);
         print("divergences decided by an operator", passed, counts -> counts.operatorDecisions);
-        print("checksum entries that missed a divergence", passed, counts -> counts.maxMissedChecksums);
-        print("groups with a corrupt row on all members", passed, counts -> counts.groupsWithSharedCorruption);
+        print(
+                "checksum entries that missed a divergence",
+                passed,
+                counts -> counts.maxMissedChecksums);
+        print(
+                "groups with a corrupt row on all members",
+                passed,
+                counts -> counts.groupsWithSharedCorruption);
         print("groups that wait for a lost disk", passed, counts -> counts.waitingForOperators);
         System.out.println(passed.size() + " passed, " + failed + " failed");
         assertThat(failed).isZero();
@@ -73,21 +93,30 @@ class SimulationPropertyTest {
 
     @Test
     void runIsDeterministic() {
-        assertThat(Simulation.run(FIRST_SEED).hash()).isEqualTo(Simulation.run(FIRST_SEED).hash()).isNotEqualTo(Simulation.run(FIRST_SEED + 1).hash());
+        assertThat(Simulation.run(FIRST_SEED).hash())
+                .isEqualTo(Simulation.run(FIRST_SEED).hash())
+                .isNotEqualTo(Simulation.run(FIRST_SEED + 1).hash());
     }
 
-    /** Runs the seeds in a second JVM, to check that no identity hash code or unstable iteration order affects the trace. */
+    /**
+     * Runs the seeds in a second JVM, to check that no identity hash code or unstable iteration
+     * order affects the trace.
+     */
     @Test
     void runIsDeterministicAcrossJvms() throws Exception {
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--add-modules", "jdk.incubator.vector",
-                        "-cp", System.getProperty("java.class.path"),
-                        SimulationPropertyTest.class.getName(),
-                        Long.toString(FIRST_SEED))
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
+        Process other =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "--add-modules",
+                                "jdk.incubator.vector",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                SimulationPropertyTest.class.getName(),
+                                Long.toString(FIRST_SEED))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        String output =
+                new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
         assertThat(output).isEqualTo(hash(FIRST_SEED));
     }
 
@@ -103,7 +132,9 @@ class SimulationPropertyTest {
     /** Returns the combined trace hash of enough seeds to cover every kind of fault. */
     private static String hash(long first) {
         long hash = 0;
-        for (long seed = first; seed < first + 30; seed++) hash = 31 * hash + Simulation.run(seed).hash();
+        for (long seed = first; seed < first + 30; seed++) {
+            hash = 31 * hash + Simulation.run(seed).hash();
+        }
         return Long.toHexString(hash);
     }
 
@@ -119,10 +150,16 @@ class SimulationPropertyTest {
         }
     }
 
-    private static void print(String label, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
+    private static void print(
+            String label, List<World.Counts> runs, ToLongFunction<World.Counts> count) {
         long[] sorted = runs.stream().mapToLong(count).sorted().toArray();
         if (sorted.length == 0) return;
-        System.out.printf("%-42s per seed: mean %.2f, min %d, median %d, max %d%n",
-                label, mean(runs, count), sorted[0], sorted[sorted.length / 2], sorted[sorted.length - 1]);
+        System.out.printf(
+                "%-42s per seed: mean %.2f, min %d, median %d, max %d%n",
+                label,
+                mean(runs, count),
+                sorted[0],
+                sorted[sorted.length / 2],
+                sorted[sorted.length - 1]);
     }
 }

@@ -1,6 +1,9 @@
 package io.lynse.tests.simulation;
 
-/** Thrown when an invariant is violated. The message starts with the invariant's name, which {@link PlantedBugsTest} matches. */
+/**
+ * Thrown when an invariant is violated. The message starts with the invariant's name, which {@link
+ * PlantedBugsTest} matches.
+ */
 public final class Violation extends RuntimeException {
 
     public Violation(String invariant, String details) {

@@ -11,7 +11,12 @@ public final class World {
 
     private record Task(long at, long order, Runnable work) {}
 
-    private final PriorityQueue<Task> tasks = new PriorityQueue<>((a, b) -> a.at != b.at ? Long.compare(a.at, b.at) : Long.compare(a.order, b.order));
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(
+                    (a, b) ->
+                            a.at != b.at
+                                    ? Long.compare(a.at, b.at)
+                                    : Long.compare(a.order, b.order));
     private final long seed;
     private final boolean printTrace;
     private long now;
@@ -40,10 +45,12 @@ public final class World {
         long unconfirmedReads; // reads marked as unconfirmed
         long staleUnconfirmedReads; // a subset of unconfirmedReads
         long corruptions;
-        long corruptReads; // reads of corrupt rows with valid checksums, before the divergence was detected
+        // Reads of corrupt rows with valid checksums, before the divergence was detected.
+        long corruptReads;
         long operatorDecisions; // divergences without a majority, which the operator decided
         int maxMissedChecksums; // the most checksum entries for which a divergence went undetected
-        long groupsWithSharedCorruption; // groups that end with an undetectably corrupt row on every member
+        // Groups that end with an undetectably corrupt row on every member.
+        long groupsWithSharedCorruption;
         long waitingForOperators; // groups that end blocked because their primary's disk is lost
     }
 

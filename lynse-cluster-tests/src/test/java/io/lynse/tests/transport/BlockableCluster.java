@@ -11,6 +11,9 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.linearizability.ProxyLink;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -18,9 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
 
-/** An in-process cluster on real sockets. Group {@code sg0} has a replica and a primary whose gRPC port can be blocked. Group {@code sg1} has one node, which stores the metadata. There is one coordinator. */
+/**
+ * An in-process cluster on real sockets. Group {@code sg0} has a replica and a primary whose gRPC
+ * port can be blocked. Group {@code sg1} has one node, which stores the metadata. There is one
+ * coordinator.
+ */
 final class BlockableCluster implements AutoCloseable {
 
     private final List<Server> running = new ArrayList<>();
@@ -30,25 +36,64 @@ final class BlockableCluster implements AutoCloseable {
 
     BlockableCluster(Path directory) throws IOException {
         List<Integer> ports = FreePorts.find(4);
-        List<NodeAddress> nodes = ports.stream().limit(3).map(port -> new NodeAddress("127.0.0.1", port)).toList();
+        List<NodeAddress> nodes =
+                ports.stream().limit(3).map(port -> new NodeAddress("127.0.0.1", port)).toList();
         primary = nodes.get(0);
         int backendGrpcPort = ports.get(3);
         startShard(directory, primary, backendGrpcPort);
         for (NodeAddress node : nodes.subList(1, 3)) startShard(directory, node, node.grpcPort());
-        grpcProxy = new ProxyLink(new InetSocketAddress("127.0.0.1", GrpcPort.of(primary.httpPort())), new InetSocketAddress("127.0.0.1", backendGrpcPort));
-        var config = new ClusterConfig(64, Durability.DEFAULT,
-                List.of(new ClusterConfig.Group("sg0", primary, 1, List.of(new ClusterConfig.Replica(nodes.get(1), ReplicaState.ACTIVE))), new ClusterConfig.Group("sg1", nodes.get(2), 1, List.of())), List.of("db"), List.of(),
-                null, null, null, null, null, null, null, null);
-        var settings = new CoordinatorSettings(
-                config, directory.resolve("cache.json"), ApiKeys.NONE, "c", "http://127.0.0.1:1", Duration.ofSeconds(20), List.of(nodes.get(2)), Duration.ofSeconds(120));
-        Server coordinator = Server.coordinator(
-                settings, Map.of("lynse.health.interval", "2s", "lynse.health.failures", 3));
+        grpcProxy =
+                new ProxyLink(
+                        new InetSocketAddress("127.0.0.1", GrpcPort.of(primary.httpPort())),
+                        new InetSocketAddress("127.0.0.1", backendGrpcPort));
+        var config =
+                new ClusterConfig(
+                        64,
+                        Durability.DEFAULT,
+                        List.of(
+                                new ClusterConfig.Group(
+                                        "sg0",
+                                        primary,
+                                        1,
+                                        List.of(
+                                                new ClusterConfig.Replica(
+                                                        nodes.get(1), ReplicaState.ACTIVE))),
+                                new ClusterConfig.Group("sg1", nodes.get(2), 1, List.of())),
+                        List.of("db"),
+                        List.of(),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null);
+        var settings =
+                new CoordinatorSettings(
+                        config,
+                        directory.resolve("cache.json"),
+                        ApiKeys.NONE,
+                        "c",
+                        "http://127.0.0.1:1",
+                        Duration.ofSeconds(20),
+                        List.of(nodes.get(2)),
+                        Duration.ofSeconds(120));
+        Server coordinator =
+                Server.coordinator(
+                        settings,
+                        Map.of("lynse.health.interval", "2s", "lynse.health.failures", 3));
         running.add(coordinator);
         api = coordinator.api().withTimeout(Duration.ofSeconds(120));
     }
 
     private void startShard(Path directory, NodeAddress node, int grpcPort) {
-        running.add(Server.node(directory.resolve("node" + node.httpPort()), "127.0.0.1", node.httpPort(), Map.of("lynse.grpc.port", grpcPort)));
+        running.add(
+                Server.node(
+                        directory.resolve("node" + node.httpPort()),
+                        "127.0.0.1",
+                        node.httpPort(),
+                        Map.of("lynse.grpc.port", grpcPort)));
     }
 
     String primaryUri() {

@@ -7,6 +7,16 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.linearizability.ProxyLink.FailureMode;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,22 +24,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import tools.jackson.databind.JsonNode;
 
-/** Blocks a primary's gRPC port, but not its HTTP port, while clients send requests. The port is then unblocked again. */
+/**
+ * Blocks a primary's gRPC port, but not its HTTP port, while clients send requests. The port is
+ * then unblocked again.
+ */
 class HttpFallbackIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int REQUESTS_PER_PHASE = 5;
 
-    @TempDir
-    static Path directory;
+    @TempDir static Path directory;
 
     private static BlockableCluster cluster;
 
@@ -49,7 +54,11 @@ class HttpFallbackIT {
     @EnumSource(FailureMode.class)
     void requestsFallBackToHttpAndReturnToGrpc(FailureMode mode) throws Exception {
         rows = Map.of("database_name", "db", "collection_name", mode.name());
-        await().atMost(TIMEOUT).until(() -> cluster.api.post("/required_collection", with("dim", 2)).status() == 200);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                cluster.api.post("/required_collection", with("dim", 2)).status()
+                                        == 200);
         awaitActiveReplica();
         JsonNode before = cluster.info().at("/shard_groups/0");
         ApiResponse first = addWithKey("before");
@@ -59,25 +68,41 @@ class HttpFallbackIT {
 
             cluster.grpcProxy.fail(mode);
             awaitTrafficOver(clients, "http");
-            assertThat(addWithKey("before").text()).as("a write over gRPC is deduplicated over HTTP").isEqualTo(first.text());
-            await().atMost(TIMEOUT).untilAsserted(() -> {
-                Troubleshooting.assertDocumented("Data RPC is not used", cluster.info().path("degraded_reasons").toString());
-                assertThat(cluster.api.get("/metrics").text()).contains("lynse_node_transport{group=\"sg0\",node=\"" + cluster.primaryUri() + "\",transport=\"http\"} 1.0");
-            });
+            assertThat(addWithKey("before").text())
+                    .as("a write over gRPC is deduplicated over HTTP")
+                    .isEqualTo(first.text());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> {
+                                Troubleshooting.assertDocumented(
+                                        "Data RPC is not used",
+                                        cluster.info().path("degraded_reasons").toString());
+                                assertThat(cluster.api.get("/metrics").text())
+                                        .contains(
+                                                "lynse_node_transport{group=\"sg0\",node=\""
+                                                        + cluster.primaryUri()
+                                                        + "\",transport=\"http\"} 1.0");
+                            });
             ApiResponse second = addWithKey("meanwhile");
 
             cluster.grpcProxy.heal(mode);
             awaitTrafficOver(clients, "grpc");
-            assertThat(addWithKey("meanwhile").text()).as("a write over HTTP is deduplicated over gRPC").isEqualTo(second.text());
+            assertThat(addWithKey("meanwhile").text())
+                    .as("a write over HTTP is deduplicated over gRPC")
+                    .isEqualTo(second.text());
             clients.close();
             assertThat(clients.failures()).isEmpty();
             added = clients.addedRows();
         }
         JsonNode after = cluster.info().at("/shard_groups/0");
         assertThat(after.path("primary")).isEqualTo(before.path("primary"));
-        assertThat(after.path("primary_epoch")).as("no member was promoted").isEqualTo(before.path("primary_epoch"));
+        assertThat(after.path("primary_epoch"))
+                .as("no member was promoted")
+                .isEqualTo(before.path("primary_epoch"));
         cluster.api.call("/restore", with("ids", MixedWorkload.FIXED_IDS));
-        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt()).as("each row is stored once").isEqualTo(added + MixedWorkload.FIXED_IDS.size() + 2);
+        assertThat(cluster.api.call("/collection_shape", rows).at("/shape/0").asInt())
+                .as("each row is stored once")
+                .isEqualTo(added + MixedWorkload.FIXED_IDS.size() + 2);
         awaitActiveReplica();
     }
 
@@ -87,8 +112,24 @@ class HttpFallbackIT {
         int count = 2000;
         int dimension = 384;
         rows = Map.of("database_name", "db", "collection_name", "large");
-        await().atMost(TIMEOUT).until(() -> cluster.api.post("/required_collection", with("dim", dimension)).status() == 200);
-        List<List<Integer>> vectors = IntStream.range(0, count).mapToObj(row -> IntStream.range(0, dimension).map(i -> (row + i) % 9).boxed().toList()).toList();
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                cluster.api
+                                                .post(
+                                                        "/required_collection",
+                                                        with("dim", dimension))
+                                                .status()
+                                        == 200);
+        List<List<Integer>> vectors =
+                IntStream.range(0, count)
+                        .mapToObj(
+                                row ->
+                                        IntStream.range(0, dimension)
+                                                .map(i -> (row + i) % 9)
+                                                .boxed()
+                                                .toList())
+                        .toList();
         Map<String, Object> batch = with("ids", IntStream.range(0, count).boxed().toList());
         batch.put("vectors", vectors);
         cluster.grpcProxy.fail(FailureMode.RESET);
@@ -99,7 +140,8 @@ class HttpFallbackIT {
             assertThat(head.path(1)).hasSize(count);
             for (int position = 0; position < count; position++) {
                 List<Integer> vector = vectors.get(head.at("/1/" + position).asInt());
-                assertThat(head.at("/0/" + position).valueStream().map(JsonNode::asInt).toList()).isEqualTo(vector);
+                assertThat(head.at("/0/" + position).valueStream().map(JsonNode::asInt).toList())
+                        .isEqualTo(vector);
             }
             assertThat(transport()).isEqualTo("http");
         } finally {
@@ -108,19 +150,35 @@ class HttpFallbackIT {
     }
 
     private static void awaitActiveReplica() {
-        await().atMost(TIMEOUT).until(() -> cluster.info().at("/shard_groups/0/replicas/0/state").asString("").equals("active"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                cluster.info()
+                                        .at("/shard_groups/0/replicas/0/state")
+                                        .asString("")
+                                        .equals("active"));
     }
 
-    /** Waits until the coordinator uses the transport, and until every kind of request has succeeded a few more times. */
+    /**
+     * Waits until the coordinator uses the transport, and until every kind of request has succeeded
+     * a few more times.
+     */
     private void awaitTrafficOver(MixedWorkload clients, String transport) {
-        await("reached by " + transport).atMost(TIMEOUT).until(() -> cluster.transport().equals(transport));
+        await("reached by " + transport)
+                .atMost(TIMEOUT)
+                .until(() -> cluster.transport().equals(transport));
         int done = clients.minSuccessCount();
-        await("requests by " + transport).atMost(TIMEOUT).until(() -> clients.minSuccessCount() >= done + REQUESTS_PER_PHASE);
+        await("requests by " + transport)
+                .atMost(TIMEOUT)
+                .until(() -> clients.minSuccessCount() >= done + REQUESTS_PER_PHASE);
         assertThat(clients.failures()).isEmpty();
         assertThat(transport()).isEqualTo(transport);
     }
 
-    /** Like {@link BlockableCluster#transport}, but waits for a successful probe, because a probe can time out. */
+    /**
+     * Like {@link BlockableCluster#transport}, but waits for a successful probe, because a probe
+     * can time out.
+     */
     private static String transport() {
         return await().atMost(TIMEOUT).until(cluster::transport, now -> !now.isEmpty());
     }
@@ -128,7 +186,13 @@ class HttpFallbackIT {
     private ApiResponse addWithKey(String key) throws IOException {
         Map<String, Object> row = with("ids", List.of(key));
         row.put("vectors", List.of(List.of(3, 3)));
-        return cluster.api.send("POST", "/add", Map.of("Content-Type", "application/json", "Idempotency-Key", key), Api.JSON.writeValueAsBytes(row)).orFail("an add with an idempotency key");
+        return cluster.api
+                .send(
+                        "POST",
+                        "/add",
+                        Map.of("Content-Type", "application/json", "Idempotency-Key", key),
+                        Api.JSON.writeValueAsBytes(row))
+                .orFail("an add with an idempotency key");
     }
 
     private Map<String, Object> with(String field, Object value) {

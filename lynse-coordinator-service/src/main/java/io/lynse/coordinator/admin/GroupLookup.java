@@ -23,9 +23,12 @@ final class GroupLookup {
      *
      * @throws LynseException NotFound; Unavailable if the image cannot be confirmed
      */
-    static ShardGroupImage requireGroup(MetadataAuthority authority, ShardGroupId id, Deadline deadline) {
+    static ShardGroupImage requireGroup(
+            MetadataAuthority authority, ShardGroupId id, Deadline deadline) {
         ShardGroupImage group = authority.confirmedImage(deadline).groups().get(id);
-        if (group == null) throw new LynseException(new LynseError.NotFound("shard group", id.value()));
+        if (group == null) {
+            throw new LynseException(new LynseError.NotFound("shard group", id.value()));
+        }
         return group;
     }
 
@@ -38,13 +41,32 @@ final class GroupLookup {
         return group.members().stream()
                 .filter(member -> member.uri().equals(node.uri()))
                 .findFirst()
-                .orElseThrow(() -> new LynseException(LynseError.invalid(field, field + ": " + node + " is not a member of shard group " + group.id()
-                        + "; its members are " + String.join(", ", group.members().stream().map(MemberImage::uri).toList()))));
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        LynseError.invalid(
+                                                field,
+                                                field
+                                                        + ": "
+                                                        + node
+                                                        + " is not a member of shard group "
+                                                        + group.id()
+                                                        + "; its members are "
+                                                        + String.join(
+                                                                ", ",
+                                                                group.members().stream()
+                                                                        .map(MemberImage::uri)
+                                                                        .toList()))));
     }
 
-    /** Probes a member and returns whether the expected node responds. The metadata is not enough, because a dead replica stays in the in-sync set until the next write. */
+    /**
+     * Probes a member and returns whether the expected node responds. The metadata is not enough,
+     * because a dead replica stays in the in-sync set until the next write.
+     */
     static boolean responds(ShardClients shards, MemberImage member, Deadline deadline) {
-        return shards.at(member.uri()).probe(deadline) instanceof ProbeOutcome.Responded(NodeReport report) && member.is(report.nodeId());
+        return shards.at(member.uri()).probe(deadline)
+                        instanceof ProbeOutcome.Responded(NodeReport report)
+                && member.is(report.nodeId());
     }
 
     /**
@@ -54,7 +76,10 @@ final class GroupLookup {
      */
     static boolean isServingPrimary(ShardGroupImage group, ProbeOutcome primary) {
         return primary instanceof ProbeOutcome.Responded(NodeReport report)
-                && group.primary().is(report.nodeId()) && report.canServeAsPrimary() && report.role() == Role.PRIMARY && report.seenEpoch().equals(group.epoch());
+                && group.primary().is(report.nodeId())
+                && report.canServeAsPrimary()
+                && report.role() == Role.PRIMARY
+                && report.seenEpoch().equals(group.epoch());
     }
 
     static LynseException conflict(String reason) {

@@ -18,6 +18,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,8 @@ public final class ReplicaService {
     private final ShardClients shards;
     private final JoinValidator joinValidator;
 
-    public ReplicaService(MetadataAuthority authority, LeaderCommands commands, ShardClients shards) {
+    public ReplicaService(
+            MetadataAuthority authority, LeaderCommands commands, ShardClients shards) {
         this.authority = authority;
         this.commands = commands;
         this.shards = shards;
@@ -41,9 +43,11 @@ public final class ReplicaService {
     }
 
     /**
-     * Adds a stale replica. The primary sends it the data, and adds it to the in-sync set when it has caught up.
+     * Adds a stale replica. The primary sends it the data, and adds it to the in-sync set when it
+     * has caught up.
      *
-     * @throws LynseException NotFound; InvalidArgument if {@code uri} does not respond; Conflict if the node belongs elsewhere or has standalone data
+     * @throws LynseException NotFound; InvalidArgument if {@code uri} does not respond; Conflict if
+     *     the node belongs elsewhere or has standalone data
      */
     public ShardGroupImage add(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = GroupLookup.requireGroup(authority, id, deadline);
@@ -72,27 +76,44 @@ public final class ReplicaService {
         MemberImage replica = replica(group, node);
         requireEnoughInSync(group, replica);
         requireOthersResponsive(group, node, deadline);
-        ProbeOutcome primary = shards.at(group.primary().uri()).probe(deadline.atMost(PROBE_TIMEOUT));
+        ProbeOutcome primary =
+                shards.at(group.primary().uri()).probe(deadline.atMost(PROBE_TIMEOUT));
         return propose(staleCommand(group, replica, primary), id, deadline);
     }
 
     /**
      * Replaces a replica's data with a snapshot of the primary.
      *
-     * <p>The old data stays until the snapshot is complete, but the replica can no longer be promoted. The group must therefore have a working primary with intact data.
+     * <p>The old data stays until the snapshot is complete, but the replica can no longer be
+     * promoted. The group must therefore have a working primary with intact data.
      *
-     * @throws LynseException NotFound; InvalidArgument if {@code uri} is not a member; Conflict if it is the primary, writes need it, or there is no working primary with intact data; Unavailable if it does not respond or has not seen the current epoch; OutcomeUnknown
+     * @throws LynseException NotFound; InvalidArgument if {@code uri} is not a member; Conflict if
+     *     it is the primary, writes need it, or there is no working primary with intact data;
+     *     Unavailable if it does not respond or has not seen the current epoch; OutcomeUnknown
      */
     public ShardGroupImage rebuild(ShardGroupId id, NodeAddress node, Deadline deadline) {
         ShardGroupImage group = GroupLookup.requireGroup(authority, id, deadline);
         MemberImage replica = replica(group, node);
         requireEnoughInSync(group, replica);
-        ProbeOutcome primary = shards.at(group.primary().uri()).probe(deadline.atMost(PROBE_TIMEOUT));
+        ProbeOutcome primary =
+                shards.at(group.primary().uri()).probe(deadline.atMost(PROBE_TIMEOUT));
         if (!GroupLookup.isServingPrimary(group, primary)) {
-            throw GroupLookup.conflict(group.primary() + " is not serving as the primary of shard group " + id + ", and " + node + " may be the only member that can take over");
+            throw GroupLookup.conflict(
+                    group.primary()
+                            + " is not serving as the primary of shard group "
+                            + id
+                            + ", and "
+                            + node
+                            + " may be the only member that can take over");
         }
-        if (primary instanceof ProbeOutcome.Responded(NodeReport report) && report.integrity() != DataIntegrity.WHOLE) {
-            throw GroupLookup.conflict(group.primary() + " has no intact data to rebuild from, and " + node + " may have data that it lacks: " + report.problem());
+        if (primary instanceof ProbeOutcome.Responded(NodeReport report)
+                && report.integrity() != DataIntegrity.WHOLE) {
+            throw GroupLookup.conflict(
+                    group.primary()
+                            + " has no intact data to rebuild from, and "
+                            + node
+                            + " may have data that it lacks: "
+                            + report.problem());
         }
         requireOthersResponsive(group, node, deadline);
         requireInCurrentEpoch(group, replica, deadline);
@@ -101,48 +122,109 @@ public final class ReplicaService {
         return after;
     }
 
-    /** Returns the command that marks the replica stale and, if the primary is serving, raises the group's floor. */
-    private static Command staleCommand(ShardGroupImage group, MemberImage replica, ProbeOutcome primary) {
-        Lsn committed = GroupLookup.isServingPrimary(group, primary) && primary instanceof ProbeOutcome.Responded(NodeReport report)
-                ? report.committedLsn()
-                : Lsn.NONE;
-        return new Command.MarkStale(group.id(), replica, group.epoch(), group.version(), committed);
+    /**
+     * Returns the command that marks the replica stale and, if the primary is serving, raises the
+     * group's floor.
+     */
+    private static Command staleCommand(
+            ShardGroupImage group, MemberImage replica, ProbeOutcome primary) {
+        Lsn committed =
+                GroupLookup.isServingPrimary(group, primary)
+                                && primary instanceof ProbeOutcome.Responded(NodeReport report)
+                        ? report.committedLsn()
+                        : Lsn.NONE;
+        return new Command.MarkStale(
+                group.id(), replica, group.epoch(), group.version(), committed);
     }
 
-    /** Checks that writes can continue without the member. The command that follows carries the group's version, so it fails if another member has left since. */
+    /**
+     * Checks that writes can continue without the member. The command that follows carries the
+     * group's version, so it fails if another member has left since.
+     */
     private void requireEnoughInSync(ShardGroupImage group, MemberImage leaving) {
         int minimum = authority.image().durability().minActiveMembers();
         if (!group.canSpare(leaving, minimum)) {
-            throw GroupLookup.conflict("shard group " + group.id() + " would have " + (group.activeMembers().size() - 1) + " active members, but min_active_members is " + minimum + ": add a replica or lower min_active_members first");
+            throw GroupLookup.conflict(
+                    "shard group "
+                            + group.id()
+                            + " would have "
+                            + (group.activeMembers().size() - 1)
+                            + " active members, but min_active_members is "
+                            + minimum
+                            + ": add a replica or lower min_active_members first");
         }
     }
 
-    /** Checks that enough of the other in-sync members respond. The leaving replica may be the last one that is running, or one that writes need. */
-    private void requireOthersResponsive(ShardGroupImage group, NodeAddress leaving, Deadline deadline) {
-        if (group.activeMembers().stream().noneMatch(member -> member.uri().equals(leaving.uri()))) return;
-        List<MemberImage> others = group.activeMembers().stream().filter(member -> !member.uri().equals(leaving.uri())).toList();
-        Map<MemberImage, Boolean> responsive = FanOut.callAll(others, member -> GroupLookup.responds(shards, member, deadline.atMost(PROBE_TIMEOUT)));
-        List<String> unresponsive = others.stream().filter(member -> !responsive.getOrDefault(member, false)).map(MemberImage::uri).toList();
+    /**
+     * Checks that enough of the other in-sync members respond. The leaving replica may be the last
+     * one that is running, or one that writes need.
+     */
+    private void requireOthersResponsive(
+            ShardGroupImage group, NodeAddress leaving, Deadline deadline) {
+        if (group.activeMembers().stream()
+                .noneMatch(member -> member.uri().equals(leaving.uri()))) {
+            return;
+        }
+        List<MemberImage> others =
+                group.activeMembers().stream()
+                        .filter(member -> !member.uri().equals(leaving.uri()))
+                        .toList();
+        Map<MemberImage, Boolean> responsive =
+                FanOut.callAll(
+                        others,
+                        member ->
+                                GroupLookup.responds(
+                                        shards, member, deadline.atMost(PROBE_TIMEOUT)));
+        List<String> unresponsive =
+                others.stream()
+                        .filter(member -> !responsive.getOrDefault(member, false))
+                        .map(MemberImage::uri)
+                        .toList();
         int minimum = authority.image().durability().minActiveMembers();
         if (!unresponsive.isEmpty() && others.size() - unresponsive.size() < minimum) {
-            throw GroupLookup.conflict("without " + leaving + ", shard group " + group.id() + " would depend on in-sync members that do not respond (" + String.join(", ", unresponsive) + "): start them first");
+            throw GroupLookup.conflict(
+                    "without "
+                            + leaving
+                            + ", shard group "
+                            + group.id()
+                            + " would depend on in-sync members that do not respond ("
+                            + String.join(", ", unresponsive)
+                            + "): start them first");
         }
     }
 
     /** Checks that the replica would accept the rebuild request, before anything is changed. */
-    private void requireInCurrentEpoch(ShardGroupImage group, MemberImage replica, Deadline deadline) {
-        String problem = switch (shards.at(replica.uri()).probe(deadline.atMost(PROBE_TIMEOUT))) {
-            case ProbeOutcome.Responded(NodeReport report) when replica.is(report.nodeId()) && report.seenEpoch().equals(group.epoch()) -> "";
-            case ProbeOutcome.Responded _ -> "has not joined the current epoch of shard group " + group.id() + " yet";
-            case ProbeOutcome.Rejected(_, String reason) -> "rejected the probe: " + reason;
-            case ProbeOutcome.NoResponse(String reason, _) -> "does not respond: " + reason;
-        };
-        if (!problem.isEmpty()) throw new LynseException(new LynseError.Unavailable(replica + " " + problem + "; nothing was changed", RETRY_AFTER));
+    private void requireInCurrentEpoch(
+            ShardGroupImage group, MemberImage replica, Deadline deadline) {
+        String problem =
+                switch (shards.at(replica.uri()).probe(deadline.atMost(PROBE_TIMEOUT))) {
+                    case ProbeOutcome.Responded(NodeReport report)
+                            when replica.is(report.nodeId())
+                                    && report.seenEpoch().equals(group.epoch()) ->
+                            "";
+                    case ProbeOutcome.Responded _ ->
+                            "has not joined the current epoch of shard group "
+                                    + group.id()
+                                    + " yet";
+                    case ProbeOutcome.Rejected(_, String reason) -> "rejected the probe: " + reason;
+                    case ProbeOutcome.NoResponse(String reason, _) -> "does not respond: " + reason;
+                };
+        if (!problem.isEmpty()) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            replica + " " + problem + "; nothing was changed", RETRY_AFTER));
+        }
     }
 
     private static MemberImage replica(ShardGroupImage group, NodeAddress node) {
         MemberImage member = GroupLookup.requireMember(group, "uri", node);
-        if (member.equals(group.primary())) throw GroupLookup.conflict(node + " is the primary of shard group " + group.id() + ": switch over to another member first");
+        if (member.equals(group.primary())) {
+            throw GroupLookup.conflict(
+                    node
+                            + " is the primary of shard group "
+                            + group.id()
+                            + ": switch over to another member first");
+        }
         return member;
     }
 

@@ -4,16 +4,22 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
-/** Audit logging and argument parsing for operator commands. Regardless of the audit settings, each command is logged when it begins and when it ends, because even a failed command may have changed something. */
+/**
+ * Audit logging and argument parsing for operator commands. Regardless of the audit settings, each
+ * command is logged when it begins and when it ends, because even a failed command may have changed
+ * something.
+ */
 final class AuditedOperation {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedOperation.class);
@@ -34,18 +40,25 @@ final class AuditedOperation {
 
     static void audit(String action, Map<String, Object> fields, String outcome) {
         LoggingEventBuilder event = log.atInfo().addKeyValue("action", action);
-        for (var field : new TreeMap<>(fields).entrySet()) event = event.addKeyValue(field.getKey(), field.getValue());
+        for (var field : new TreeMap<>(fields).entrySet()) {
+            event = event.addKeyValue(field.getKey(), field.getValue());
+        }
         event.addKeyValue("outcome", outcome).log("audit");
     }
 
     static ShardGroupId group(String field, String text) {
-        if (text.isBlank()) throw new LynseException(LynseError.invalid(field, field + ": the shard group name must not be blank"));
+        if (text.isBlank()) {
+            throw new LynseException(
+                    LynseError.invalid(field, field + ": the shard group name must not be blank"));
+        }
         return new ShardGroupId(text);
     }
 
     static List<NodeAddress> addresses(String field, List<String> texts) {
         var addresses = new ArrayList<NodeAddress>();
-        for (String text : texts) addresses.add(address(field + "[" + addresses.size() + "]", text));
+        for (String text : texts) {
+            addresses.add(address(field + "[" + addresses.size() + "]", text));
+        }
         return addresses;
     }
 
@@ -53,7 +66,8 @@ final class AuditedOperation {
         try {
             return NodeAddress.parse(text);
         } catch (IllegalArgumentException invalid) {
-            throw new LynseException(LynseError.invalid(field, field + ": " + invalid.getMessage()), invalid);
+            throw new LynseException(
+                    LynseError.invalid(field, field + ": " + invalid.getMessage()), invalid);
         }
     }
 }

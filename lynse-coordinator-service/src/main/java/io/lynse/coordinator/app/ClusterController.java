@@ -7,14 +7,16 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerController;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Serves {@code /cluster_info} and {@code /coordinator_status}, which only a coordinator has. */
 @RestController
@@ -26,7 +28,12 @@ final class ClusterController {
     private final LeaseController lease;
     private final OwnerController owners;
 
-    ClusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease, OwnerController owners) {
+    ClusterController(
+            CoordinatorSettings settings,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            LeaseController lease,
+            OwnerController owners) {
         this.settings = settings;
         this.authority = authority;
         this.health = health;
@@ -40,9 +47,20 @@ final class ClusterController {
     }
 
     private List<Problem> metadataProblems() {
-        var problems = new ArrayList<>(MetadataStatusJson.degradedReasons(authority.quorumHealth(), owners.status()));
-        // If the local image may be stale, it does not prove that the owners' metadata is outdated too.
-        if (authority.quorumHealth().staleImageReason().isEmpty()) health.outdatedMetadataReason(authority.image()).ifPresent(message -> problems.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, message)));
+        var problems =
+                new ArrayList<>(
+                        MetadataStatusJson.degradedReasons(
+                                authority.quorumHealth(), owners.status()));
+        // If the local image may be stale, it does not prove that the owners' metadata is outdated
+        // too.
+        if (authority.quorumHealth().staleImageReason().isEmpty()) {
+            health.outdatedMetadataReason(authority.image())
+                    .ifPresent(
+                            message ->
+                                    problems.add(
+                                            new Problem(
+                                                    ProblemCode.METADATA_ROLLED_BACK, message)));
+        }
         return problems;
     }
 
@@ -52,7 +70,10 @@ final class ClusterController {
         params.put("coordinator_id", settings.coordinatorId());
         params.put("coordinator_uri", settings.coordinatorUri());
         params.putAll(LeaseStatusJson.of(lease.status()));
-        params.put("metadata", MetadataStatusJson.of(authority.quorumHealth(), owners.status(), authority.image(), settings));
+        params.put(
+                "metadata",
+                MetadataStatusJson.of(
+                        authority.quorumHealth(), owners.status(), authority.image(), settings));
         return success(params);
     }
 

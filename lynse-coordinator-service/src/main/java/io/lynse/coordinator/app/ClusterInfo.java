@@ -1,13 +1,13 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.health.MemberLag;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.MemberLag;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.metadata.StateDocument;
 import io.lynse.coordinator.shardclient.ChecksumStatus;
-import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.Problem;
@@ -18,14 +18,19 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
-/** Builds the {@code /cluster_info} response: the metadata, the current status of each group and node, and the reasons why the cluster is degraded. */
+/**
+ * Builds the {@code /cluster_info} response: the metadata, the current status of each group and
+ * node, and the reasons why the cluster is degraded.
+ */
 final class ClusterInfo {
 
     private ClusterInfo() {}
@@ -35,10 +40,16 @@ final class ClusterInfo {
      *
      * @param metadataProblems current problems with the metadata owners
      */
-    static Map<String, @Nullable Object> of(ClusterImage image, ClusterHealth health, List<Problem> metadataProblems, boolean withTables) {
+    static Map<String, @Nullable Object> of(
+            ClusterImage image,
+            ClusterHealth health,
+            List<Problem> metadataProblems,
+            boolean withTables) {
         Map<String, @Nullable Object> document = StateDocument.of(image, withTables);
         var groups = new ArrayList<Map<String, @Nullable Object>>();
-        for (ShardGroupImage group : image.groups().values()) groups.add(group(group, image.durability(), health));
+        for (ShardGroupImage group : image.groups().values()) {
+            groups.add(group(group, image.durability(), health));
+        }
         document.put("shard_groups", groups);
         List<Problem> reasons = degradedReasons(image, health);
         reasons.addAll(metadataProblems);
@@ -50,30 +61,47 @@ final class ClusterInfo {
     /** Adds two lists of the same length and order: the messages and the codes. */
     static void putProblems(Map<String, @Nullable Object> document, List<Problem> problems) {
         document.put("degraded_reasons", problems.stream().map(Problem::message).toList());
-        document.put("degraded_codes", problems.stream().map(problem -> problem.code().toString()).toList());
+        document.put(
+                "degraded_codes",
+                problems.stream().map(problem -> problem.code().toString()).toList());
     }
 
     private static Optional<ProblemCode> problemCode(@Nullable GroupStatus status) {
-        return status == null ? Optional.of(ProblemCode.NOT_PROBED) : Optional.ofNullable(status.problem()).map(Problem::code);
+        return status == null
+                ? Optional.of(ProblemCode.NOT_PROBED)
+                : Optional.ofNullable(status.problem()).map(Problem::code);
     }
 
-    private static Map<String, @Nullable Object> group(ShardGroupImage group, Durability durability, ClusterHealth health) {
+    private static Map<String, @Nullable Object> group(
+            ShardGroupImage group, Durability durability, ClusterHealth health) {
         var out = new TreeMap<String, @Nullable Object>(StateDocument.group(group, durability));
         var status = health.group(group.id());
         out.put("leads", status.map(GroupStatus::hasPrimary).orElse(false));
         out.put("reason", status.map(GroupStatus::reason).orElse("not probed yet"));
-        out.put("reason_code", problemCode(status.orElse(null)).map(ProblemCode::toString).orElse(""));
+        out.put(
+                "reason_code",
+                problemCode(status.orElse(null)).map(ProblemCode::toString).orElse(""));
         out.put("rows", health.checksumStatus(group).map(ClusterInfo::checksumStatus).orElse(null));
-        out.put("nodes", group.members().stream().map(member -> node(group, member, health)).toList());
+        out.put(
+                "nodes",
+                group.members().stream().map(member -> node(group, member, health)).toList());
         return out;
     }
 
     private static Map<String, Object> checksumStatus(ChecksumStatus checksums) {
         return Map.of(
-                "agreed_lsn", checksums.agreedLsn().value(), "differing_lsn", checksums.differingLsn().value(), "differing", checksums.differingMembers(), "where", checksums.collections());
+                "agreed_lsn",
+                checksums.agreedLsn().value(),
+                "differing_lsn",
+                checksums.differingLsn().value(),
+                "differing",
+                checksums.differingMembers(),
+                "where",
+                checksums.collections());
     }
 
-    private static Map<String, @Nullable Object> node(ShardGroupImage group, MemberImage member, ClusterHealth health) {
+    private static Map<String, @Nullable Object> node(
+            ShardGroupImage group, MemberImage member, ClusterHealth health) {
         var out = new TreeMap<String, @Nullable Object>();
         out.put("uri", member.uri());
         out.put("node_id", member.nodeId() == null ? null : member.nodeId().value());
@@ -99,8 +127,19 @@ final class ClusterInfo {
         out.put("unreached", new TreeMap<>(report.unreachableMembers()));
         out.put("stale_calls", report.staleCalls());
         RebuildProgress rebuild = report.rebuild();
-        out.put("catch_up", rebuild == null ? null : Map.of(
-                "phase", rebuild.phase(), "bytes_done", rebuild.bytesDone(), "bytes_total", rebuild.bytesTotal(), "trouble", rebuild.problem()));
+        out.put(
+                "catch_up",
+                rebuild == null
+                        ? null
+                        : Map.of(
+                                "phase",
+                                rebuild.phase(),
+                                "bytes_done",
+                                rebuild.bytesDone(),
+                                "bytes_total",
+                                rebuild.bytesTotal(),
+                                "trouble",
+                                rebuild.problem()));
         return out;
     }
 
@@ -109,63 +148,173 @@ final class ClusterInfo {
         for (ShardGroupImage group : image.groups().values()) {
             GroupStatus status = health.group(group.id()).orElse(null);
             if (status == null || !status.hasPrimary()) {
-                reasons.add(new Problem(problemCode(status).orElseThrow(), "shard group " + group.id() + " has no working primary: " + (status == null ? "not probed yet" : status.reason())));
+                reasons.add(
+                        new Problem(
+                                problemCode(status).orElseThrow(),
+                                "shard group "
+                                        + group.id()
+                                        + " has no working primary: "
+                                        + (status == null ? "not probed yet" : status.reason())));
             }
             for (MemberImage member : group.members()) {
-                health.node(member.uri()).filter(node -> !node.isHealthy()).ifPresent(node ->
-                        reasons.add(new Problem(ProblemCode.NODE_NOT_HEALTHY, member.uri() + " is " + node.state() + (node.reason().isEmpty() ? "" : ": " + node.reason()))));
-                health.node(member.uri()).map(NodeStatus::fallbackReason).filter(detour -> !detour.isEmpty()).ifPresent(detour ->
-                        reasons.add(new Problem(ProblemCode.HTTP_FALLBACK, member.uri() + ": " + detour)));
+                health.node(member.uri())
+                        .filter(node -> !node.isHealthy())
+                        .ifPresent(
+                                node ->
+                                        reasons.add(
+                                                new Problem(
+                                                        ProblemCode.NODE_NOT_HEALTHY,
+                                                        member.uri()
+                                                                + " is "
+                                                                + node.state()
+                                                                + (node.reason().isEmpty()
+                                                                        ? ""
+                                                                        : ": " + node.reason()))));
+                health.node(member.uri())
+                        .map(NodeStatus::fallbackReason)
+                        .filter(detour -> !detour.isEmpty())
+                        .ifPresent(
+                                detour ->
+                                        reasons.add(
+                                                new Problem(
+                                                        ProblemCode.HTTP_FALLBACK,
+                                                        member.uri() + ": " + detour)));
             }
             reasons.addAll(connectivityProblems(group, health));
             if (image.durability().synchronous()) {
-                group.replicas().stream().filter(replica -> replica.state() != ReplicaState.ACTIVE && !health.hasChecksumMismatch(group, replica.member().uri()))
-                        .forEach(replica -> reasons.add(new Problem(ProblemCode.REPLICA_OUT_OF_SYNC, describeOutOfSync(group, replica))));
+                group.replicas().stream()
+                        .filter(
+                                replica ->
+                                        replica.state() != ReplicaState.ACTIVE
+                                                && !health.hasChecksumMismatch(
+                                                        group, replica.member().uri()))
+                        .forEach(
+                                replica ->
+                                        reasons.add(
+                                                new Problem(
+                                                        ProblemCode.REPLICA_OUT_OF_SYNC,
+                                                        describeOutOfSync(group, replica))));
             }
-            health.checksumStatus(group).filter(checksums -> !checksums.differingMembers().isEmpty()).ifPresent(checksums -> reasons.add(
-                    new Problem(ProblemCode.REPLICAS_DIVERGED, "shard group " + group.id() + ": rows differ between the primary and " + String.join(", ", checksums.differingMembers()) + " (" + checksums.collections() + "); no majority shows which data is correct, so an operator must choose the member to rebuild")));
+            health.checksumStatus(group)
+                    .filter(checksums -> !checksums.differingMembers().isEmpty())
+                    .ifPresent(
+                            checksums ->
+                                    reasons.add(
+                                            new Problem(
+                                                    ProblemCode.REPLICAS_DIVERGED,
+                                                    "shard group "
+                                                            + group.id()
+                                                            + ": rows differ between the primary"
+                                                            + " and "
+                                                            + String.join(
+                                                                    ", ",
+                                                                    checksums.differingMembers())
+                                                            + " ("
+                                                            + checksums.collections()
+                                                            + "); no majority shows which data is"
+                                                            + " correct, so an operator must choose"
+                                                            + " the member to rebuild")));
             int active = group.activeMembers().size();
             int minimum = image.durability().minActiveMembers();
             long unreachable = countUnreachable(group, health);
             if (active < minimum) {
-                reasons.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: it has " + active + " active members, min_active_members is " + minimum));
+                reasons.add(
+                        new Problem(
+                                ProblemCode.TOO_FEW_ACTIVE_MEMBERS,
+                                "shard group "
+                                        + group.id()
+                                        + " rejects writes: it has "
+                                        + active
+                                        + " active members, min_active_members is "
+                                        + minimum));
             } else if (minimum > 1 && active - unreachable < minimum) {
-                reasons.add(new Problem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "shard group " + group.id() + " rejects writes: " + unreachable + " of its " + active
-                        + " active members are unresponsive, min_active_members is " + minimum));
-            } else if (image.durability().synchronous() && active == 1 && !group.replicas().isEmpty()) {
-                reasons.add(new Problem(ProblemCode.NO_ACTIVE_REPLICA, "shard group " + group.id() + " has no active replica: recent writes are stored only on the primary"));
+                reasons.add(
+                        new Problem(
+                                ProblemCode.TOO_FEW_ACTIVE_MEMBERS,
+                                "shard group "
+                                        + group.id()
+                                        + " rejects writes: "
+                                        + unreachable
+                                        + " of its "
+                                        + active
+                                        + " active members are unresponsive, min_active_members is "
+                                        + minimum));
+            } else if (image.durability().synchronous()
+                    && active == 1
+                    && !group.replicas().isEmpty()) {
+                reasons.add(
+                        new Problem(
+                                ProblemCode.NO_ACTIVE_REPLICA,
+                                "shard group "
+                                        + group.id()
+                                        + " has no active replica: recent writes are stored only on"
+                                        + " the primary"));
             }
         }
         return reasons;
     }
 
-    /** Counts the in-sync members that neither this coordinator nor their primary can reach. They stay in the in-sync set while {@code min_active_members} requires it. */
+    /**
+     * Counts the in-sync members that neither this coordinator nor their primary can reach. They
+     * stay in the in-sync set while {@code min_active_members} requires it.
+     */
     private static long countUnreachable(ShardGroupImage group, ClusterHealth health) {
-        NodeReport primary = health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
+        NodeReport primary =
+                health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
         return group.activeMembers().stream()
-                .filter(member -> health.node(member.uri()).filter(NodeStatus::isUnhealthy).isPresent())
-                .filter(member -> primary == null || primary.unreachableMembers().containsKey(member.uri()))
+                .filter(
+                        member ->
+                                health.node(member.uri())
+                                        .filter(NodeStatus::isUnhealthy)
+                                        .isPresent())
+                .filter(
+                        member ->
+                                primary == null
+                                        || primary.unreachableMembers().containsKey(member.uri()))
                 .count();
     }
 
-    /** Reports healthy members that cannot reach each other. Unhealthy members are reported separately. */
+    /**
+     * Reports healthy members that cannot reach each other. Unhealthy members are reported
+     * separately.
+     */
     private static List<Problem> connectivityProblems(ShardGroupImage group, ClusterHealth health) {
         var reasons = new ArrayList<Problem>();
         for (MemberImage member : group.members()) {
-            NodeReport report = health.node(member.uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report).orElse(null);
+            NodeReport report =
+                    health.node(member.uri())
+                            .filter(NodeStatus::isHealthy)
+                            .map(NodeStatus::report)
+                            .orElse(null);
             if (report == null) continue;
-            new TreeMap<>(report.unreachableMembers()).forEach((uri, reason) -> {
-                if (health.node(uri).filter(NodeStatus::isHealthy).isPresent()) {
-                    reasons.add(new Problem(ProblemCode.PEER_UNREACHABLE, member.uri() + " cannot reach " + uri + ", a member of its shard group: " + reason
-                            + "; check that the members can reach each other's gRPC ports and accept each other's API keys"));
-                }
-            });
+            new TreeMap<>(report.unreachableMembers())
+                    .forEach(
+                            (uri, reason) -> {
+                                if (health.node(uri).filter(NodeStatus::isHealthy).isPresent()) {
+                                    reasons.add(
+                                            new Problem(
+                                                    ProblemCode.PEER_UNREACHABLE,
+                                                    member.uri()
+                                                            + " cannot reach "
+                                                            + uri
+                                                            + ", a member of its shard group: "
+                                                            + reason
+                                                            + "; check that the members can reach"
+                                                            + " each other's gRPC ports and accept"
+                                                            + " each other's API keys"));
+                                }
+                            });
         }
         return reasons;
     }
 
     private static String describeOutOfSync(ShardGroupImage group, ReplicaImage replica) {
-        return "replica " + replica.member().uri() + " of shard group " + group.id() + " is " + replica.state().text()
+        return "replica "
+                + replica.member().uri()
+                + " of shard group "
+                + group.id()
+                + " is "
+                + replica.state().text()
                 + ": it cannot be promoted automatically until it has caught up with its primary";
     }
 }

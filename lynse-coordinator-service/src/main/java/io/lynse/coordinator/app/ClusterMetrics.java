@@ -24,6 +24,9 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -31,12 +34,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
-/** Exports this coordinator's view of the cluster as metrics. Groups and members that are added at run time are registered automatically. */
+/**
+ * Exports this coordinator's view of the cluster as metrics. Groups and members that are added at
+ * run time are registered automatically.
+ */
 final class ClusterMetrics implements MeterBinder, AutoCloseable {
 
-    /** The longest time that the background thread waits for a metadata change before it checks for interruption. */
+    /**
+     * The longest time that the background thread waits for a metadata change before it checks for
+     * interruption.
+     */
     private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
     private final MetadataAuthority authority;
@@ -49,7 +57,12 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private volatile @Nullable Thread watcher;
 
     ClusterMetrics(
-            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerController owners, LeaseController lease, PromotionStats promotions) {
+            MetadataAuthority authority,
+            ClusterHealth health,
+            CircuitBreakerRegistry breakers,
+            OwnerController owners,
+            LeaseController lease,
+            PromotionStats promotions) {
         this.authority = authority;
         this.health = health;
         this.breakers = breakers;
@@ -61,26 +74,60 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         TaggedCircuitBreakerMetrics.ofCircuitBreakerRegistry(breakers).bindTo(registry);
-        Gauge.builder("lynse.meta.epoch", authority, source -> source.image().metaEpoch()).description("version of the cluster's metadata").register(registry);
-        Gauge.builder("lynse.meta.owners", authority, source -> source.quorumHealth().owners().size()).description("number of metadata owners").register(registry);
-        Gauge.builder("lynse.meta.owners.healthy", authority, source -> source.quorumHealth().healthyCount())
-                .description("metadata owners that respond, belong to the Raft group and are in contact with its leader")
+        Gauge.builder("lynse.meta.epoch", authority, source -> source.image().metaEpoch())
+                .description("version of the cluster's metadata")
                 .register(registry);
-        Gauge.builder("lynse.meta.decides", authority, source -> source.quorumHealth().hasQuorum() ? 1 : 0)
-                .description("1 while the cluster metadata can be changed; failover is impossible at 0")
+        Gauge.builder(
+                        "lynse.meta.owners",
+                        authority,
+                        source -> source.quorumHealth().owners().size())
+                .description("number of metadata owners")
                 .register(registry);
-        Gauge.builder("lynse.metadata.degraded", owners, source -> source.status().isDegraded() || authority.quorumHealth().rollback() != null ? 1 : 0)
-                .description("1 while a metadata owner is unreachable or has lost its data, or the metadata was rolled back on all owners")
+        Gauge.builder(
+                        "lynse.meta.owners.healthy",
+                        authority,
+                        source -> source.quorumHealth().healthyCount())
+                .description(
+                        "metadata owners that respond, belong to the Raft group and are in contact"
+                                + " with its leader")
                 .register(registry);
-        Gauge.builder("lynse.coordinator.leads", lease, source -> source.heldLease().isPresent() ? 1 : 0)
+        Gauge.builder(
+                        "lynse.meta.decides",
+                        authority,
+                        source -> source.quorumHealth().hasQuorum() ? 1 : 0)
+                .description(
+                        "1 while the cluster metadata can be changed; failover is impossible at 0")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.metadata.degraded",
+                        owners,
+                        source ->
+                                source.status().isDegraded()
+                                                || authority.quorumHealth().rollback() != null
+                                        ? 1
+                                        : 0)
+                .description(
+                        "1 while a metadata owner is unreachable or has lost its data, or the"
+                                + " metadata was rolled back on all owners")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.coordinator.leads",
+                        lease,
+                        source -> source.heldLease().isPresent() ? 1 : 0)
                 .description("1 while this coordinator is the leader")
                 .register(registry);
-        Gauge.builder("lynse.lease.epoch", authority, source -> source.image().lease().epoch().value())
+        Gauge.builder(
+                        "lynse.lease.epoch",
+                        authority,
+                        source -> source.image().lease().epoch().value())
                 .description("epoch of the coordinator lease; increases with each change of leader")
                 .register(registry);
         ClusterImage first = authority.image();
         bindGroups(registry, first);
-        watcher = Thread.ofVirtual().name("cluster-metrics").start(() -> watchMetadata(registry, first));
+        watcher =
+                Thread.ofVirtual()
+                        .name("cluster-metrics")
+                        .start(() -> watchMetadata(registry, first));
     }
 
     private void watchMetadata(MeterRegistry registry, ClusterImage first) {
@@ -95,58 +142,133 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
         for (ShardGroupImage group : image.groups().values()) {
             if (bound.add(group.id().value())) bindGroup(registry, group.id());
             for (MemberImage member : group.members()) {
-                if (bound.add(group.id() + " " + member.uri())) bindMember(registry, group.id(), member.uri());
+                if (bound.add(group.id() + " " + member.uri())) {
+                    bindMember(registry, group.id(), member.uri());
+                }
             }
         }
     }
 
     private void bindGroup(MeterRegistry registry, ShardGroupId group) {
-        Gauge.builder("lynse.group.epoch", authority, source -> source.image().group(group).epoch().value())
+        Gauge.builder(
+                        "lynse.group.epoch",
+                        authority,
+                        source -> source.image().group(group).epoch().value())
                 .tag("group", group.value())
                 .description("primary epoch of the shard group")
                 .register(registry);
-        Gauge.builder("lynse.group.leads", health, source -> source.group(group).filter(GroupStatus::hasPrimary).isPresent() ? 1 : 0)
+        Gauge.builder(
+                        "lynse.group.leads",
+                        health,
+                        source ->
+                                source.group(group).filter(GroupStatus::hasPrimary).isPresent()
+                                        ? 1
+                                        : 0)
                 .tag("group", group.value())
                 .description("1 while the shard group has a working primary")
                 .register(registry);
-        for (PromotionCause cause : PromotionCause.values()) { // registered at 0, so that the first promotion shows as an increase
-            FunctionCounter.builder("lynse.promotions", promotions, source -> source.count(group, cause))
+        // Registered at 0, so that the first promotion shows as an increase.
+        for (PromotionCause cause : PromotionCause.values()) {
+            FunctionCounter.builder(
+                            "lynse.promotions", promotions, source -> source.count(group, cause))
                     .tag("group", group.value())
                     .tag("cause", cause.text())
-                    .description("promotions in the shard group that this coordinator initiated, by cause")
+                    .description(
+                            "promotions in the shard group that this coordinator initiated, by"
+                                    + " cause")
                     .register(registry);
         }
     }
 
     private void bindMember(MeterRegistry registry, ShardGroupId group, String uri) {
-        registerMemberGauge(registry, "lynse.node.healthy", group, uri, "1 while the node responds and has the expected identity", statusValue(group, uri, NodeStatus::isHealthy));
+        registerMemberGauge(
+                registry,
+                "lynse.node.healthy",
+                group,
+                uri,
+                "1 while the node responds and has the expected identity",
+                statusValue(group, uri, NodeStatus::isHealthy));
         for (Transport transport : Transport.values()) {
-            registerMemberGauge(registry, "lynse.node.transport", group, uri, "1 for the transport used to call the node; http while its gRPC port is unreachable",
-                    statusValue(group, uri, node -> node.transport() == transport), "transport", transport.toString());
+            registerMemberGauge(
+                    registry,
+                    "lynse.node.transport",
+                    group,
+                    uri,
+                    "1 for the transport used to call the node; http while its gRPC port is"
+                            + " unreachable",
+                    statusValue(group, uri, node -> node.transport() == transport),
+                    "transport",
+                    transport.toString());
         }
         for (ReplicaState state : ReplicaState.values()) {
-            Gauge.builder("lynse.replica.state", authority, source -> isReplica(source.image(), group, uri, state) ? 1 : 0)
+            Gauge.builder(
+                            "lynse.replica.state",
+                            authority,
+                            source -> isReplica(source.image(), group, uri, state) ? 1 : 0)
                     .tag("group", group.value())
                     .tag("node", uri)
                     .tag("state", state.text())
-                    .description("1 for the replica's current state; always 0 for a primary or an asynchronous replica")
+                    .description(
+                            "1 for the replica's current state; always 0 for a primary or an"
+                                    + " asynchronous replica")
                     .register(registry);
         }
-        Gauge.builder("lynse.replica.differs", health, source -> source.hasChecksumMismatch(authority.image().group(group), uri) ? 1 : 0)
+        Gauge.builder(
+                        "lynse.replica.differs",
+                        health,
+                        source ->
+                                source.hasChecksumMismatch(authority.image().group(group), uri)
+                                        ? 1
+                                        : 0)
                 .tag("group", group.value())
                 .tag("node", uri)
-                .description("1 while the member's rows differ from its primary's and no majority shows which are correct")
+                .description(
+                        "1 while the member's rows differ from its primary's and no majority shows"
+                                + " which are correct")
                 .register(registry);
-        registerMemberGauge(registry, "lynse.replication.lag.entries", group, uri, "replication lag of the member, in log entries", lagValue(group, uri, lag -> lag.entries()));
-        registerMemberGauge(registry, "lynse.replication.lag.seconds", group, uri, "seconds since the primary was first seen with an entry that the member lacks",
+        registerMemberGauge(
+                registry,
+                "lynse.replication.lag.entries",
+                group,
+                uri,
+                "replication lag of the member, in log entries",
+                lagValue(group, uri, lag -> lag.entries()));
+        registerMemberGauge(
+                registry,
+                "lynse.replication.lag.seconds",
+                group,
+                uri,
+                "seconds since the primary was first seen with an entry that the member lacks",
                 lagValue(group, uri, lag -> lag.time().toMillis() / 1000.0));
-        registerMemberGauge(registry, "lynse.replication.files.bytes.done", group, uri, "bytes received so far in the member's current rebuild", rebuildValue(group, uri, RebuildProgress::bytesDone));
-        registerMemberGauge(registry, "lynse.replication.files.bytes", group, uri, "total bytes of the member's current rebuild", rebuildValue(group, uri, RebuildProgress::bytesTotal));
+        registerMemberGauge(
+                registry,
+                "lynse.replication.files.bytes.done",
+                group,
+                uri,
+                "bytes received so far in the member's current rebuild",
+                rebuildValue(group, uri, RebuildProgress::bytesDone));
+        registerMemberGauge(
+                registry,
+                "lynse.replication.files.bytes",
+                group,
+                uri,
+                "total bytes of the member's current rebuild",
+                rebuildValue(group, uri, RebuildProgress::bytesTotal));
     }
 
-    /** Registers a gauge for the member that currently has this address. The value is NaN if it is unknown or if the node has left the group. Keeping the last value of a removed node would make alerts fire forever. */
+    /**
+     * Registers a gauge for the member that currently has this address. The value is NaN if it is
+     * unknown or if the node has left the group. Keeping the last value of a removed node would
+     * make alerts fire forever.
+     */
     private static void registerMemberGauge(
-            MeterRegistry registry, String name, ShardGroupId group, String uri, String description, Supplier<Optional<Double>> value, String... tags) {
+            MeterRegistry registry,
+            String name,
+            ShardGroupId group,
+            String uri,
+            String description,
+            Supplier<Optional<Double>> value,
+            String... tags) {
         Gauge.builder(name, () -> value.get().orElse(Double.NaN))
                 .tag("group", group.value())
                 .tag("node", uri)
@@ -156,25 +278,45 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     }
 
     private Optional<MemberImage> member(ShardGroupId group, String uri) {
-        return authority.image().group(group).members().stream().filter(member -> member.uri().equals(uri)).findFirst();
+        return authority.image().group(group).members().stream()
+                .filter(member -> member.uri().equals(uri))
+                .findFirst();
     }
 
     /** Returns a 0-or-1 gauge value. It is 0 for a member that has not been probed yet. */
-    private Supplier<Optional<Double>> statusValue(ShardGroupId group, String uri, Predicate<NodeStatus> condition) {
-        return () -> member(group, uri).map(_ -> health.node(uri).filter(condition).isPresent() ? 1.0 : 0.0);
+    private Supplier<Optional<Double>> statusValue(
+            ShardGroupId group, String uri, Predicate<NodeStatus> condition) {
+        return () ->
+                member(group, uri)
+                        .map(_ -> health.node(uri).filter(condition).isPresent() ? 1.0 : 0.0);
     }
 
-    private Supplier<Optional<Double>> lagValue(ShardGroupId group, String uri, ToDoubleFunction<MemberLag> value) {
-        return () -> member(group, uri).flatMap(member -> health.replicationLag(group, member)).map(value::applyAsDouble);
+    private Supplier<Optional<Double>> lagValue(
+            ShardGroupId group, String uri, ToDoubleFunction<MemberLag> value) {
+        return () ->
+                member(group, uri)
+                        .flatMap(member -> health.replicationLag(group, member))
+                        .map(value::applyAsDouble);
     }
 
-    private Supplier<Optional<Double>> rebuildValue(ShardGroupId group, String uri, ToDoubleFunction<RebuildProgress> value) {
-        return () -> member(group, uri).flatMap(_ -> health.node(uri)).map(NodeStatus::report).map(NodeReport::rebuild).map(value::applyAsDouble);
+    private Supplier<Optional<Double>> rebuildValue(
+            ShardGroupId group, String uri, ToDoubleFunction<RebuildProgress> value) {
+        return () ->
+                member(group, uri)
+                        .flatMap(_ -> health.node(uri))
+                        .map(NodeStatus::report)
+                        .map(NodeReport::rebuild)
+                        .map(value::applyAsDouble);
     }
 
-    private static boolean isReplica(ClusterImage image, ShardGroupId group, String uri, ReplicaState state) {
+    private static boolean isReplica(
+            ClusterImage image, ShardGroupId group, String uri, ReplicaState state) {
         return image.durability().synchronous()
-                && image.group(group).replicas().stream().anyMatch(replica -> replica.member().uri().equals(uri) && replica.state() == state);
+                && image.group(group).replicas().stream()
+                        .anyMatch(
+                                replica ->
+                                        replica.member().uri().equals(uri)
+                                                && replica.state() == state);
     }
 
     @Override

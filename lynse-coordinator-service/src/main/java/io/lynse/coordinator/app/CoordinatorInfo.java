@@ -3,12 +3,15 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.http.app.ServiceInfo;
+
 import java.util.Map;
 
 /**
  * Provides a coordinator's responses on the unauthenticated routes, always in the success envelope.
  *
- * <p>The coordinator is ready once it has probed every group, even if some are down. Otherwise a load balancer would cut clients off from all groups when one fails. {@code /cluster_info} shows an unavailable group, and so does the error of each request that needs it.
+ * <p>The coordinator is ready once it has probed every group, even if some are down. Otherwise a
+ * load balancer would cut clients off from all groups when one fails. {@code /cluster_info} shows
+ * an unavailable group, and so does the error of each request that needs it.
  */
 final class CoordinatorInfo implements ServiceInfo {
 
@@ -35,7 +38,18 @@ final class CoordinatorInfo implements ServiceInfo {
         return authority.image().groups().keySet().stream()
                 .filter(group -> health.group(group).isEmpty())
                 .findFirst()
-                .map(group -> new Readiness(false, envelope(Map.of("status", "not_ready", "reason", "shard group " + group + " has not been probed yet"))))
+                .map(
+                        group ->
+                                new Readiness(
+                                        false,
+                                        envelope(
+                                                Map.of(
+                                                        "status",
+                                                        "not_ready",
+                                                        "reason",
+                                                        "shard group "
+                                                                + group
+                                                                + " has not been probed yet"))))
                 .orElseGet(() -> new Readiness(true, envelope(Map.of("status", "ready"))));
     }
 

@@ -6,23 +6,31 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
 import io.lynse.http.app.SettingsException;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Starts a coordinator: {@code --cluster-config cluster.json --port 7637} and the other flags of {@code lynse serve --role coordinator}. */
-@Command(name = "lynse serve", description = "Runs a coordinator, which serves the API of a single node across all shard groups.", sortOptions = false)
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/**
+ * Starts a coordinator: {@code --cluster-config cluster.json --port 7637} and the other flags of
+ * {@code lynse serve --role coordinator}.
+ */
+@Command(
+        name = "lynse serve",
+        description =
+                "Runs a coordinator, which serves the API of a single node across all shard"
+                        + " groups.",
+        sortOptions = false)
 public final class CoordinatorMain implements Callable<Integer> {
 
-    @Mixin
-    private final ServeOptions serve = new ServeOptions();
+    @Mixin private final ServeOptions serve = new ServeOptions();
 
-    @Mixin
-    private final CoordinatorOptions options = new CoordinatorOptions();
+    @Mixin private final CoordinatorOptions options = new CoordinatorOptions();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -43,7 +51,8 @@ public final class CoordinatorMain implements Callable<Integer> {
     static int run(List<String> args, Map<String, String> environment) {
         if (args.size() >= 2 && args.subList(0, 2).equals(List.of("metadata", "recover"))) {
             var recover = new RecoverCommand(environment);
-            return ServeCommand.run(recover, recover.serve, args.subList(2, args.size()), environment);
+            return ServeCommand.run(
+                    recover, recover.serve, args.subList(2, args.size()), environment);
         }
         var main = new CoordinatorMain(environment);
         return ServeCommand.run(main, main.serve, args, environment);
@@ -58,9 +67,15 @@ public final class CoordinatorMain implements Callable<Integer> {
             throw new SettingsException(invalid.getMessage());
         }
         CoordinatorSettings settings = options.settings(cluster, serve, environment);
-        System.out.printf("Starting LynseDB coordinator on %s:%d (metadata cache: %s)%n", serve.host(), serve.port(), settings.statePath());
+        System.out.printf(
+                "Starting LynseDB coordinator on %s:%d (metadata cache: %s)%n",
+                serve.host(), serve.port(), settings.statePath());
         try {
-            CoordinatorNode.start(serve.application(CoordinatorNode.class, options.springProperties(cluster, serve, this::isExplicitlySet)), settings);
+            CoordinatorNode.start(
+                    serve.application(
+                            CoordinatorNode.class,
+                            options.springProperties(cluster, serve, this::isExplicitlySet)),
+                    settings);
             return 0;
         } catch (RuntimeException failed) {
             System.err.println("lynse serve: " + CoordinatorStartupFailure.explain(failed));
@@ -68,7 +83,9 @@ public final class CoordinatorMain implements Callable<Integer> {
         }
     }
 
-    /** Returns whether an option was set by a flag, the environment or the {@code --config} file. */
+    /**
+     * Returns whether an option was set by a flag, the environment or the {@code --config} file.
+     */
     private boolean isExplicitlySet(String flag) {
         var line = spec.commandLine();
         if (line.getParseResult().hasMatchedOption(flag)) return true;

@@ -40,9 +40,7 @@ import io.lynse.http.backend.Backend;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.UUID;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -51,10 +49,16 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.UUID;
+
 /**
  * Builds the object graph of a coordinator.
  *
- * <p>To start a coordinator in a test's JVM, call {@link #start} with a {@code SpringApplication} of this class and {@code server.port=0}. The assigned port is the property {@code local.server.port}.
+ * <p>To start a coordinator in a test's JVM, call {@link #start} with a {@code SpringApplication}
+ * of this class and {@code server.port=0}. The assigned port is the property {@code
+ * local.server.port}.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -72,22 +76,35 @@ public class CoordinatorNode {
      *
      * @throws RuntimeException if startup fails; see {@link CoordinatorStartupFailure#explain}
      */
-    public static ConfigurableApplicationContext start(SpringApplication application, CoordinatorSettings settings) {
-        application.addInitializers(context -> context.getBeanFactory().registerSingleton("coordinatorSettings", settings));
+    public static ConfigurableApplicationContext start(
+            SpringApplication application, CoordinatorSettings settings) {
+        application.addInitializers(
+                context ->
+                        context.getBeanFactory()
+                                .registerSingleton("coordinatorSettings", settings));
         return application.run();
     }
 
-    /** The metadata authority closes this file, because it writes to the file until it shuts down. */
+    /**
+     * The metadata authority closes this file, because it writes to the file until it shuts down.
+     */
     @Bean(destroyMethod = "")
     StateFile cache(CoordinatorSettings settings) {
         return StateFile.open(settings.statePath());
     }
 
     @Bean
-    MetadataAuthority authority(CoordinatorSettings settings, StateFile cache, ShardClients shards) {
+    MetadataAuthority authority(
+            CoordinatorSettings settings, StateFile cache, ShardClients shards) {
         try {
-            var owners = new OwnerDiscovery(settings.cluster(), settings.owners(), randomId(), node -> shards.at(node.uri()).owner());
-            return StartupInterrupter.runInterruptibly(() -> owners.connect(cache, Deadline.after(settings.ownersWait())));
+            var owners =
+                    new OwnerDiscovery(
+                            settings.cluster(),
+                            settings.owners(),
+                            randomId(),
+                            node -> shards.at(node.uri()).owner());
+            return StartupInterrupter.runInterruptibly(
+                    () -> owners.connect(cache, Deadline.after(settings.ownersWait())));
         } catch (RuntimeException failure) {
             cache.close();
             throw failure;
@@ -120,8 +137,16 @@ public class CoordinatorNode {
     }
 
     @Bean
-    GroupCalls groupCalls(MetadataAuthority authority, ShardClients shards, PendingAlarms alarms, HealthSettings health) {
-        return new GroupCalls(authority, shards, alarms, RetryTimeouts.of(health.interval(), health.failures(), RESTART_TIMEOUT));
+    GroupCalls groupCalls(
+            MetadataAuthority authority,
+            ShardClients shards,
+            PendingAlarms alarms,
+            HealthSettings health) {
+        return new GroupCalls(
+                authority,
+                shards,
+                alarms,
+                RetryTimeouts.of(health.interval(), health.failures(), RESTART_TIMEOUT));
     }
 
     @Bean
@@ -130,7 +155,11 @@ public class CoordinatorNode {
     }
 
     @Bean
-    Switchover switchover(MetadataAuthority authority, ShardClients shards, PromotionStats promotions, CoordinatorSettings settings) {
+    Switchover switchover(
+            MetadataAuthority authority,
+            ShardClients shards,
+            PromotionStats promotions,
+            CoordinatorSettings settings) {
         return new Switchover(authority, shards, promotions, settings.coordinatorUri());
     }
 
@@ -153,18 +182,43 @@ public class CoordinatorNode {
         shards.onConnectionLost(alarms::reportNode);
         return new MonitorScheduler(
                 new MonitorContext(
-                        authority, lease, peers, NodeProbe.over(shards, tls), switchover, promotions, clusterHealth, clock, alarms, settings.coordinatorUri(),
+                        authority,
+                        lease,
+                        peers,
+                        NodeProbe.over(shards, tls),
+                        switchover,
+                        promotions,
+                        clusterHealth,
+                        clock,
+                        alarms,
+                        settings.coordinatorUri(),
                         health.interval().multipliedBy(health.failures())),
-                breakers, new Reconciler(authority, lease, groups, alarms), new GroupMonitorCore.Settings(health.interval(), health.fastFailover(), health.requireWitness()));
+                breakers,
+                new Reconciler(authority, lease, groups, alarms),
+                new GroupMonitorCore.Settings(
+                        health.interval(), health.fastFailover(), health.requireWitness()));
     }
 
     @Bean
-    Backend backend(MetadataAuthority authority, LeaderCommands commands, GroupCalls groups, PendingAlarms alarms, ClusterHealth health, HybridClock clock) {
+    Backend backend(
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            GroupCalls groups,
+            PendingAlarms alarms,
+            ClusterHealth health,
+            HybridClock clock) {
         var catalog = new CatalogLookup(authority);
         return ClusterBackend.create(
                 authority,
                 catalog,
-                new CollectionService(authority, commands, catalog, groups, alarms, health::outdatedMetadataReason, CoordinatorNode::randomId),
+                new CollectionService(
+                        authority,
+                        commands,
+                        catalog,
+                        groups,
+                        alarms,
+                        health::outdatedMetadataReason,
+                        CoordinatorNode::randomId),
                 new WriteService(authority, groups, clock, CoordinatorNode::randomId),
                 new SearchService(groups),
                 new ReadService(groups));
@@ -176,38 +230,74 @@ public class CoordinatorNode {
     }
 
     @Bean(initMethod = "start")
-    OwnerController ownerController(MetadataAuthority authority, LeaseController lease, ShardClients shards, CoordinatorSettings settings) {
+    OwnerController ownerController(
+            MetadataAuthority authority,
+            LeaseController lease,
+            ShardClients shards,
+            CoordinatorSettings settings) {
         return new OwnerController(
-                authority::image, settings.owners(), settings.cluster().nodes(), node -> shards.at(node.uri()).owner(), lease::heldLease, OWNER_CHECK_INTERVAL);
+                authority::image,
+                settings.owners(),
+                settings.cluster().nodes(),
+                node -> shards.at(node.uri()).owner(),
+                lease::heldLease,
+                OWNER_CHECK_INTERVAL);
     }
 
     @Bean
     ClusterController clusterController(
-            CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease, OwnerController owners) {
+            CoordinatorSettings settings,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            LeaseController lease,
+            OwnerController owners) {
         return new ClusterController(settings, authority, health, lease, owners);
     }
 
     @Bean
     OperatorController operatorController(
-            OwnerController owners, MetadataAuthority authority, LeaderCommands commands, ShardClients shards, CoordinatorSettings settings) {
+            OwnerController owners,
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            ShardClients shards,
+            CoordinatorSettings settings) {
         return new OperatorController(
-                owners, new GroupService(authority, commands, shards), new MinActiveMembersService(authority, commands, shards, settings.coordinatorUri()));
+                owners,
+                new GroupService(authority, commands, shards),
+                new MinActiveMembersService(
+                        authority, commands, shards, settings.coordinatorUri()));
     }
 
     @Bean
     MemberController memberController(
-            MetadataAuthority authority, LeaseController lease, LeaderCommands commands, ShardClients shards, Switchover switchover, PromotionStats promotions,
-            HealthSettings health, CoordinatorSettings settings) {
+            MetadataAuthority authority,
+            LeaseController lease,
+            LeaderCommands commands,
+            ShardClients shards,
+            Switchover switchover,
+            PromotionStats promotions,
+            HealthSettings health,
+            CoordinatorSettings settings) {
         return new MemberController(
-                new SwitchoverService(authority, lease, shards, switchover, health.interval().multipliedBy(health.failures())),
+                new SwitchoverService(
+                        authority,
+                        lease,
+                        shards,
+                        switchover,
+                        health.interval().multipliedBy(health.failures())),
                 new ReplicaService(authority, commands, shards),
                 new AddressChangeService(authority, commands, shards, promotions),
-                new ForcePromotionService(authority, commands, shards, promotions, settings.coordinatorUri()));
+                new ForcePromotionService(
+                        authority, commands, shards, promotions, settings.coordinatorUri()));
     }
 
     @Bean
     ClusterMetrics clusterMetrics(
-            MetadataAuthority authority, ClusterHealth health, CircuitBreakerRegistry breakers, OwnerController owners, LeaseController lease,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            CircuitBreakerRegistry breakers,
+            OwnerController owners,
+            LeaseController lease,
             PromotionStats promotions) {
         return new ClusterMetrics(authority, health, breakers, owners, lease, promotions);
     }
@@ -219,6 +309,9 @@ public class CoordinatorNode {
 
     private static byte[] randomId() {
         UUID id = UUID.randomUUID();
-        return ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+        return ByteBuffer.allocate(16)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .array();
     }
 }

@@ -9,6 +9,11 @@ import io.lynse.http.app.Env;
 import io.lynse.http.app.ServeOptions;
 import io.lynse.http.app.SettingsException;
 import io.lynse.http.auth.ApiKeys;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -17,73 +22,138 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
 /**
  * The flags of {@code lynse serve --role coordinator}.
  *
- * <p>Precedence, highest first: command line, environment, {@code --config} file, {@code cluster.json}, default. As in LynseDB, there is one exception: metadata owners in {@code cluster.json} override those in the environment.
+ * <p>Precedence, highest first: command line, environment, {@code --config} file, {@code
+ * cluster.json}, default. As in LynseDB, there is one exception: metadata owners in {@code
+ * cluster.json} override those in the environment.
  */
 public final class CoordinatorOptions {
 
     static final String OWNERS_VARIABLE = "LYNSE_CLUSTER_METADATA_OWNERS";
 
-    @Option(names = "--cluster-config", paramLabel = "FILE", description = "the cluster.json file that lists the shard groups; to join an existing cluster, --metadata-owners is enough")
+    @Option(
+            names = "--cluster-config",
+            paramLabel = "FILE",
+            description =
+                    "the cluster.json file that lists the shard groups; to join an existing"
+                            + " cluster, --metadata-owners is enough")
     @Env("LYNSE_CLUSTER_CONFIG")
     private @Nullable Path clusterConfig;
 
-    @Option(names = "--cluster-state", paramLabel = "FILE", description = "this coordinator's local cache of the cluster metadata; default cluster_state.cache.json")
+    @Option(
+            names = "--cluster-state",
+            paramLabel = "FILE",
+            description =
+                    "this coordinator's local cache of the cluster metadata; default"
+                            + " cluster_state.cache.json")
     @Env("LYNSE_CLUSTER_STATE")
     private @Nullable Path clusterState;
 
-    @Option(names = "--shard-api-key", paramLabel = "KEY", description = "API key sent to shard nodes; none by default")
+    @Option(
+            names = "--shard-api-key",
+            paramLabel = "KEY",
+            description = "API key sent to shard nodes; none by default")
     @Env("LYNSE_SHARD_API_KEY")
     private @Nullable String shardApiKey;
 
-    @Option(names = "--accepted-shard-api-keys", paramLabel = "KEY", split = ",", description = "additional shard API keys to accept from other coordinators during key rotation")
+    @Option(
+            names = "--accepted-shard-api-keys",
+            paramLabel = "KEY",
+            split = ",",
+            description =
+                    "additional shard API keys to accept from other coordinators during key"
+                            + " rotation")
     @Env("LYNSE_ACCEPTED_SHARD_API_KEYS")
     private List<String> acceptedShardApiKeys = List.of();
 
-    @Option(names = "--coordinator-uri", paramLabel = "URI", description = "the address that other coordinators use to reach this one; default: derived from --host and --port")
+    @Option(
+            names = "--coordinator-uri",
+            paramLabel = "URI",
+            description =
+                    "the address that other coordinators use to reach this one; default: derived"
+                            + " from --host and --port")
     @Env("LYNSE_COORDINATOR_URI")
     private @Nullable String coordinatorUri;
 
-    @Option(names = "--coordinator-id", paramLabel = "ID", description = "stable, unique name of this coordinator; default: its URI")
+    @Option(
+            names = "--coordinator-id",
+            paramLabel = "ID",
+            description = "stable, unique name of this coordinator; default: its URI")
     @Env("LYNSE_COORDINATOR_ID")
     private @Nullable String coordinatorId;
 
-    @Option(names = "--coordinator-lease-secs", paramLabel = "SECS", description = "duration of the leader lease; default 5")
+    @Option(
+            names = "--coordinator-lease-secs",
+            paramLabel = "SECS",
+            description = "duration of the leader lease; default 5")
     @Env("LYNSE_COORDINATOR_LEASE_SECS")
     private @Nullable Double leaseSecs;
 
-    @Option(names = "--metadata-owners", paramLabel = "URI", split = ",", description = "shard nodes that store the cluster metadata (one, or at least three); default: from cluster.json, then " + OWNERS_VARIABLE + ", otherwise inferred")
+    @Option(
+            names = "--metadata-owners",
+            paramLabel = "URI",
+            split = ",",
+            description =
+                    "shard nodes that store the cluster metadata (one, or at least three); default:"
+                            + " from cluster.json, then "
+                            + OWNERS_VARIABLE
+                            + ", otherwise inferred")
     private List<String> metadataOwners = List.of();
 
-    @Option(names = "--metadata-wait-secs", paramLabel = "SECS", description = "how long to wait for the metadata owners at startup; default 120")
+    @Option(
+            names = "--metadata-wait-secs",
+            paramLabel = "SECS",
+            description = "how long to wait for the metadata owners at startup; default 120")
     @Env("LYNSE_METADATA_WAIT_SECS")
     private @Nullable Double metadataWaitSecs;
 
-    @Option(names = "--health-interval-secs", paramLabel = "SECS", defaultValue = "1.0", description = "interval between health probes of a node; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--health-interval-secs",
+            paramLabel = "SECS",
+            defaultValue = "1.0",
+            description = "interval between health probes of a node; default ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_INTERVAL_SECS")
     private double healthIntervalSecs = 1;
 
-    @Option(names = "--health-failures", paramLabel = "N", defaultValue = "3", description = "consecutive failed probes after which a node is unhealthy; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--health-failures",
+            paramLabel = "N",
+            defaultValue = "3",
+            description =
+                    "consecutive failed probes after which a node is unhealthy; default"
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_FAILURES")
     private int healthFailures = 3;
 
-    @Option(names = "--health-fast-failover", paramLabel = "BOOL", arity = "1", defaultValue = "true", description = "probe a node immediately when connections or requests to it fail; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--health-fast-failover",
+            paramLabel = "BOOL",
+            arity = "1",
+            defaultValue = "true",
+            description =
+                    "probe a node immediately when connections or requests to it fail; default"
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_HEALTH_FAST_FAILOVER")
     private boolean healthFastFailover = true;
 
-    @Option(names = "--require-witness", paramLabel = "BOOL", arity = "1", defaultValue = "true",
-            description = "promote a restarted member only after another in-sync member has confirmed that its log is current;"
-                    + " with false, a primary restored from an old disk can lose acknowledged writes")
+    @Option(
+            names = "--require-witness",
+            paramLabel = "BOOL",
+            arity = "1",
+            defaultValue = "true",
+            description =
+                    "promote a restarted member only after another in-sync member has confirmed"
+                            + " that its log is current; with false, a primary restored from an old"
+                            + " disk can lose acknowledged writes")
     @Env("LYNSE_REQUIRE_WITNESS")
     private boolean requireWitness = true;
 
     /**
-     * Reads the cluster configuration. Returns {@link ClusterConfig#NONE} if only metadata owners were given.
+     * Reads the cluster configuration. Returns {@link ClusterConfig#NONE} if only metadata owners
+     * were given.
      *
      * @throws SettingsException if neither a file nor metadata owners were given
      * @throws ConfigException if the file is invalid
@@ -91,8 +161,10 @@ public final class CoordinatorOptions {
     ClusterConfig cluster(Map<String, String> environment) {
         if (clusterConfig != null) return ClusterConfigFile.read(clusterConfig);
         if (metadataOwners.isEmpty() && environment.getOrDefault(OWNERS_VARIABLE, "").isBlank()) {
-            throw new SettingsException("a coordinator needs --cluster-config FILE (or LYNSE_CLUSTER_CONFIG): the JSON file that lists the shard groups;"
-                    + " to join an existing cluster, --metadata-owners is enough");
+            throw new SettingsException(
+                    "a coordinator needs --cluster-config FILE (or LYNSE_CLUSTER_CONFIG): the JSON"
+                            + " file that lists the shard groups; to join an existing cluster,"
+                            + " --metadata-owners is enough");
         }
         return ClusterConfig.NONE;
     }
@@ -102,32 +174,65 @@ public final class CoordinatorOptions {
      *
      * @throws SettingsException if a value is invalid
      */
-    CoordinatorSettings settings(ClusterConfig cluster, ServeOptions serve, Map<String, String> environment) {
-        if (!(healthIntervalSecs > 0)) throw new SettingsException("--health-interval-secs must be above 0: " + healthIntervalSecs);
-        if (healthFailures < 1) throw new SettingsException("--health-failures must be at least 1: " + healthFailures);
-        if (leaseSecs != null && !(leaseSecs > 0)) throw new SettingsException("--coordinator-lease-secs must be above 0: " + leaseSecs);
-        if (metadataWaitSecs != null && !(metadataWaitSecs > 0)) throw new SettingsException("--metadata-wait-secs must be above 0: " + metadataWaitSecs);
+    CoordinatorSettings settings(
+            ClusterConfig cluster, ServeOptions serve, Map<String, String> environment) {
+        if (!(healthIntervalSecs > 0)) {
+            throw new SettingsException(
+                    "--health-interval-secs must be above 0: " + healthIntervalSecs);
+        }
+        if (healthFailures < 1) {
+            throw new SettingsException("--health-failures must be at least 1: " + healthFailures);
+        }
+        if (leaseSecs != null && !(leaseSecs > 0)) {
+            throw new SettingsException("--coordinator-lease-secs must be above 0: " + leaseSecs);
+        }
+        if (metadataWaitSecs != null && !(metadataWaitSecs > 0)) {
+            throw new SettingsException(
+                    "--metadata-wait-secs must be above 0: " + metadataWaitSecs);
+        }
         boolean hasCertificate = serve.tls().hasCertificate();
-        String uri = firstNonNull(coordinatorUri, cluster.coordinatorUri(), (hasCertificate ? "https://" : "http://") + advertisedHost(serve.host()) + ":" + serve.port());
-        if (!uri.matches("https?://[^/]+(/.*)?")) throw new SettingsException("--coordinator-uri must have the form http://host:7637, got " + uri);
+        String uri =
+                firstNonNull(
+                        coordinatorUri,
+                        cluster.coordinatorUri(),
+                        (hasCertificate ? "https://" : "http://")
+                                + advertisedHost(serve.host())
+                                + ":"
+                                + serve.port());
+        if (!uri.matches("https?://[^/]+(/.*)?")) {
+            throw new SettingsException(
+                    "--coordinator-uri must have the form http://host:7637, got " + uri);
+        }
         // Without a certificate, https:// is still allowed, because a proxy may terminate TLS.
         if (hasCertificate && !uri.startsWith("https://")) {
-            throw new SettingsException("--coordinator-uri must begin with https:// when --tls-certificate is set: " + uri);
+            throw new SettingsException(
+                    "--coordinator-uri must begin with https:// when --tls-certificate is set: "
+                            + uri);
         }
         List<NodeAddress> ownerAddresses = owners(cluster, environment);
         if (hasCertificate && !ownerAddresses.stream().allMatch(NodeAddress::secure)) {
-            throw new SettingsException("--tls-certificate is set, but the shard nodes have http:// addresses: use TLS on all nodes of a cluster, or on none");
+            throw new SettingsException(
+                    "--tls-certificate is set, but the shard nodes have http:// addresses: use TLS"
+                            + " on all nodes of a cluster, or on none");
         }
         try {
             return new CoordinatorSettings(
                     cluster,
-                    firstNonNull(clusterState, cluster.statePath(), CoordinatorSettings.DEFAULT_STATE_PATH),
+                    firstNonNull(
+                            clusterState,
+                            cluster.statePath(),
+                            CoordinatorSettings.DEFAULT_STATE_PATH),
                     shardKeys(cluster),
                     firstNonNull(coordinatorId, cluster.coordinatorId(), uri),
                     uri,
-                    firstNonNull(leaseSecs == null ? null : millis(leaseSecs), cluster.coordinatorLease(), CoordinatorSettings.DEFAULT_LEASE),
+                    firstNonNull(
+                            leaseSecs == null ? null : millis(leaseSecs),
+                            cluster.coordinatorLease(),
+                            CoordinatorSettings.DEFAULT_LEASE),
                     ownerAddresses,
-                    metadataWaitSecs == null ? CoordinatorSettings.DEFAULT_OWNERS_WAIT : millis(metadataWaitSecs));
+                    metadataWaitSecs == null
+                            ? CoordinatorSettings.DEFAULT_OWNERS_WAIT
+                            : millis(metadataWaitSecs));
         } catch (IllegalArgumentException invalid) {
             throw new SettingsException(String.valueOf(invalid.getMessage()));
         }
@@ -135,7 +240,11 @@ public final class CoordinatorOptions {
 
     private ApiKeys shardKeys(ClusterConfig cluster) {
         String own = shardApiKey != null ? shardApiKey : cluster.shardApiKey();
-        if (own == null && !acceptedShardApiKeys.isEmpty()) throw new SettingsException("--accepted-shard-api-keys needs --shard-api-key: without it, coordinators are not authenticated");
+        if (own == null && !acceptedShardApiKeys.isEmpty()) {
+            throw new SettingsException(
+                    "--accepted-shard-api-keys needs --shard-api-key: without it, coordinators are"
+                            + " not authenticated");
+        }
         return new ApiKeys(own, acceptedShardApiKeys);
     }
 
@@ -156,18 +265,25 @@ public final class CoordinatorOptions {
     }
 
     /**
-     * Returns the Spring properties for these options and for the HTTP settings in {@code cluster.json}.
+     * Returns the Spring properties for these options and for the HTTP settings in {@code
+     * cluster.json}.
      *
-     * @param isExplicitlySet tests whether a limit flag was set by a source that overrides {@code cluster.json}
+     * @param isExplicitlySet tests whether a limit flag was set by a source that overrides {@code
+     *     cluster.json}
      */
-    Map<String, Object> springProperties(ClusterConfig cluster, ServeOptions serve, Predicate<String> isExplicitlySet) {
+    Map<String, Object> springProperties(
+            ClusterConfig cluster, ServeOptions serve, Predicate<String> isExplicitlySet) {
         var properties = new LinkedHashMap<String, Object>();
         properties.put("lynse.health.interval", Math.round(healthIntervalSecs * 1000) + "ms");
         properties.put("lynse.health.failures", healthFailures);
         properties.put("lynse.health.fast-failover", healthFastFailover);
         properties.put("lynse.health.require-witness", requireWitness);
-        if (serve.apiKey() == null && cluster.apiKey() != null) properties.put("lynse.http.api-key", cluster.apiKey());
-        if (cluster.jsonLimitMb() != null && !isExplicitlySet.test("--json-limit-mb")) properties.put("lynse.http.json-limit", cluster.jsonLimitMb() + "MB");
+        if (serve.apiKey() == null && cluster.apiKey() != null) {
+            properties.put("lynse.http.api-key", cluster.apiKey());
+        }
+        if (cluster.jsonLimitMb() != null && !isExplicitlySet.test("--json-limit-mb")) {
+            properties.put("lynse.http.json-limit", cluster.jsonLimitMb() + "MB");
+        }
         if (cluster.payloadLimitMb() != null && !isExplicitlySet.test("--payload-limit-mb")) {
             properties.put("lynse.http.payload-limit", cluster.payloadLimitMb() + "MB");
         }

@@ -13,20 +13,31 @@ import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.LeaseImage;
-import java.util.UUID;
+
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.util.UUID;
 
 /** Configures leader election and communication between coordinators. */
 @Configuration(proxyBeanMethods = false)
 class CoordinatorPeering {
 
     @Bean(initMethod = "start")
-    LeaseController leaseKeeper(MetadataAuthority authority, StateFile cache, CoordinatorSettings settings) {
+    LeaseController leaseKeeper(
+            MetadataAuthority authority, StateFile cache, CoordinatorSettings settings) {
         var self = new LeaseImage.Holder(settings.coordinatorId(), UUID.randomUUID().toString());
-        LeaseImage.Holder predecessor = cache.recordHolder(self.incarnation()).map(previous -> new LeaseImage.Holder(settings.coordinatorId(), previous)).orElse(null);
-        return new LeaseController(authority, self, predecessor, settings.coordinatorUri(), LeaseCore.Settings.of(settings.lease()));
+        LeaseImage.Holder predecessor =
+                cache.recordHolder(self.incarnation())
+                        .map(previous -> new LeaseImage.Holder(settings.coordinatorId(), previous))
+                        .orElse(null);
+        return new LeaseController(
+                authority,
+                self,
+                predecessor,
+                settings.coordinatorUri(),
+                LeaseCore.Settings.of(settings.lease()));
     }
 
     @Bean
@@ -40,7 +51,8 @@ class CoordinatorPeering {
     }
 
     @Bean
-    HttpPeers peers(CoordinatorSettings settings, LeaseController lease, CoordinatorKeys keys, Tls tls) {
+    HttpPeers peers(
+            CoordinatorSettings settings, LeaseController lease, CoordinatorKeys keys, Tls tls) {
         return new HttpPeers(settings.coordinatorUri(), lease::status, keys, tls);
     }
 
@@ -49,10 +61,25 @@ class CoordinatorPeering {
         return new PeerController(heartbeat, keys);
     }
 
-    /** Runs after the API's filters, so that a request is forwarded only after its API key and size are checked. */
+    /**
+     * Runs after the API's filters, so that a request is forwarded only after its API key and size
+     * are checked.
+     */
     @Bean
-    FilterRegistrationBean<ForwardFilter> forwardFilter(LeaseController lease, MetadataAuthority authority, CoordinatorSettings settings, HttpApiSettings http, Tls tls) {
-        var registration = new FilterRegistrationBean<>(new ForwardFilter(lease, authority, settings.coordinatorUri(), http.requestTimeout(), tls.context()));
+    FilterRegistrationBean<ForwardFilter> forwardFilter(
+            LeaseController lease,
+            MetadataAuthority authority,
+            CoordinatorSettings settings,
+            HttpApiSettings http,
+            Tls tls) {
+        var registration =
+                new FilterRegistrationBean<>(
+                        new ForwardFilter(
+                                lease,
+                                authority,
+                                settings.coordinatorUri(),
+                                http.requestTimeout(),
+                                tls.context()));
         registration.setOrder(HttpApi.FILTERS_END);
         registration.addUrlPatterns("/*");
         return registration;

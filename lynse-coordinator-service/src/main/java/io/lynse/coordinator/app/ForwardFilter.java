@@ -13,6 +13,7 @@ import io.lynse.http.error.HttpErrors;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -20,6 +21,9 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.web.util.ContentCachingResponseWrapper;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,16 +32,25 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import org.springframework.web.util.ContentCachingResponseWrapper;
 
-/** Forwards control requests from a standby coordinator to the leader. Runs after the API key and body filters. */
+import javax.net.ssl.SSLContext;
+
+/**
+ * Forwards control requests from a standby coordinator to the leader. Runs after the API key and
+ * body filters.
+ */
 final class ForwardFilter implements Filter {
 
-    /** How long a request waits for a leader. This covers the takeover of a released lease, but not the expiry of a lease. */
+    /**
+     * How long a request waits for a leader. This covers the takeover of a released lease, but not
+     * the expiry of a lease.
+     */
     private static final Duration LEADER_WAIT = Duration.ofMillis(2500);
 
-    /** How long a forwarded response waits for the local image to reflect the change. The usual wait is the time for a metadata change to reach a coordinator. */
+    /**
+     * How long a forwarded response waits for the local image to reflect the change. The usual wait
+     * is the time for a metadata change to reach a coordinator.
+     */
     private static final Duration IMAGE_WAIT = Duration.ofSeconds(2);
 
     private static final Duration BACKOFF = Duration.ofMillis(100);
@@ -45,8 +58,10 @@ final class ForwardFilter implements Filter {
     /** Control requests are small: a few names and settings. */
     private static final int BODY_MAX = 16 << 20;
 
-    private static final List<String> FORWARDED_HEADERS = List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
-    private static final List<String> RELAYED_HEADERS = List.of("Content-Type", "Retry-After", "WWW-Authenticate");
+    private static final List<String> FORWARDED_HEADERS =
+            List.of("Authorization", "Content-Type", "Accept", "Idempotency-Key");
+    private static final List<String> RELAYED_HEADERS =
+            List.of("Content-Type", "Retry-After", "WWW-Authenticate");
 
     private final LeaseController lease;
     private final MetadataAuthority authority;
@@ -60,7 +75,12 @@ final class ForwardFilter implements Filter {
      * @param self this coordinator's address
      * @param sslContext verifies the leader's TLS certificate
      */
-    ForwardFilter(LeaseController lease, MetadataAuthority authority, String self, Duration requestTimeout, SSLContext sslContext) {
+    ForwardFilter(
+            LeaseController lease,
+            MetadataAuthority authority,
+            String self,
+            Duration requestTimeout,
+            SSLContext sslContext) {
         this.lease = lease;
         this.authority = authority;
         this.self = self;
@@ -69,7 +89,8 @@ final class ForwardFilter implements Filter {
     }
 
     @Override
-    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
         var in = (HttpServletRequest) request;
         var out = (HttpServletResponse) response;
         if (!ForwardPolicy.isControl(in.getRequestURI())) {
@@ -84,7 +105,10 @@ final class ForwardFilter implements Filter {
         byte[] body;
         try {
             body = readBody(in);
-            local = in.getRequestURI().equals(RequiredCollectionRequest.PATH) && RequiredCollectionRequest.onlyOpens(body, authority.image()) || !tryForward(in, out, body);
+            local =
+                    in.getRequestURI().equals(RequiredCollectionRequest.PATH)
+                                    && RequiredCollectionRequest.onlyOpens(body, authority.image())
+                            || !tryForward(in, out, body);
         } catch (LynseException | PlainTextRejection rejected) {
             HttpErrors.write(in, out, rejected);
             return;
@@ -92,8 +116,12 @@ final class ForwardFilter implements Filter {
         if (local) handleLocally(new BufferedRequest(in, body), out, chain);
     }
 
-    /** Handles a request on this coordinator. The response to a forwarded request carries the metadata version that includes its changes. */
-    private void handleLocally(HttpServletRequest in, HttpServletResponse out, FilterChain chain) throws IOException, ServletException {
+    /**
+     * Handles a request on this coordinator. The response to a forwarded request carries the
+     * metadata version that includes its changes.
+     */
+    private void handleLocally(HttpServletRequest in, HttpServletResponse out, FilterChain chain)
+            throws IOException, ServletException {
         if (in.getHeader(ForwardPolicy.PROXIED) == null) {
             chain.doFilter(in, out);
             return;
@@ -105,13 +133,16 @@ final class ForwardFilter implements Filter {
     }
 
     private static byte[] readBody(HttpServletRequest in) throws IOException {
-        // Memory is counted while the body is read, because a few kilobytes of gzip can expand to the limit.
+        // Memory is counted while the body is read, because a few kilobytes of gzip can expand to
+        // the limit.
         InputStream stream = in.getInputStream();
         var body = new ByteArrayOutputStream();
         byte[] part = new byte[8192];
         for (int read; (read = stream.read(part)) >= 0; ) {
             int size = body.size() + read;
-            if (size > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(size, BODY_MAX));
+            if (size > BODY_MAX) {
+                throw new LynseException(new LynseError.PayloadTooLarge(size, BODY_MAX));
+            }
             BodyFilter.memory(in).countHeap(read);
             body.write(part, 0, read);
         }
@@ -121,14 +152,17 @@ final class ForwardFilter implements Filter {
     /**
      * Forwards the request to the leader and relays the response.
      *
-     * @return false if the request was not forwarded, because this coordinator has become the leader or there is no leader
+     * @return false if the request was not forwarded, because this coordinator has become the
+     *     leader or there is no leader
      */
-    private boolean tryForward(HttpServletRequest in, HttpServletResponse out, byte[] body) throws IOException {
+    private boolean tryForward(HttpServletRequest in, HttpServletResponse out, byte[] body)
+            throws IOException {
         Deadline deadline = Deadline.after(requestTimeout);
         Deadline wait = deadline.atMost(LEADER_WAIT);
         boolean proxied = in.getHeader(ForwardPolicy.PROXIED) != null;
         while (true) {
-            switch (ForwardPolicy.decide(self, lease.heldLease().isPresent(), lease.status().leader(), proxied)) {
+            switch (ForwardPolicy.decide(
+                    self, lease.heldLease().isPresent(), lease.status().leader(), proxied)) {
                 case Decision.HandleLocally() -> {
                     return false;
                 }
@@ -137,24 +171,38 @@ final class ForwardFilter implements Filter {
                     throw new LynseException(error);
                 }
                 case Decision.Forward(String leader) -> {
-                    Optional<HttpResponse<byte[]>> response = Forwarder.forward(leader, request(in, body), deadline, sslContext);
+                    Optional<HttpResponse<byte[]>> response =
+                            Forwarder.forward(leader, request(in, body), deadline, sslContext);
                     if (response.isPresent()) {
-                        awaitImage(response.get().headers().firstValueAsLong(ForwardPolicy.META_EPOCH).orElse(0), deadline.atMost(IMAGE_WAIT));
+                        awaitImage(
+                                response.get()
+                                        .headers()
+                                        .firstValueAsLong(ForwardPolicy.META_EPOCH)
+                                        .orElse(0),
+                                deadline.atMost(IMAGE_WAIT));
                         relay(response.get(), out);
                         return true;
                     } // Otherwise retry: a new leader takes over when the old lease expires.
                 }
                 case Decision.NoLeader() -> {}
             }
-            // Without a leader, handle the request locally. That rejects it, or reports an invalid argument.
+            // Without a leader, handle the request locally. That rejects it, or reports an invalid
+            // argument.
             if (wait.passed() || !backOff()) return false;
         }
     }
 
-    /** Waits for the local image to reach a version. Otherwise the client's next request could see a dropped collection or miss a new one. */
+    /**
+     * Waits for the local image to reach a version. Otherwise the client's next request could see a
+     * dropped collection or miss a new one.
+     */
     private void awaitImage(long metaEpoch, Deadline deadline) {
         ClusterImage image = authority.image();
-        while (image.metaEpoch() < metaEpoch && !deadline.passed() && !Thread.currentThread().isInterrupted()) image = authority.awaitNewer(image, deadline);
+        while (image.metaEpoch() < metaEpoch
+                && !deadline.passed()
+                && !Thread.currentThread().isInterrupted()) {
+            image = authority.awaitNewer(image, deadline);
+        }
     }
 
     private static Forwarder.Request request(HttpServletRequest in, byte[] body) {
@@ -164,12 +212,19 @@ final class ForwardFilter implements Filter {
             if (value != null) headers.put(name, value);
         }
         String query = in.getQueryString();
-        return new Forwarder.Request(in.getMethod(), in.getRequestURI() + (query == null ? "" : "?" + query), headers, body);
+        return new Forwarder.Request(
+                in.getMethod(),
+                in.getRequestURI() + (query == null ? "" : "?" + query),
+                headers,
+                body);
     }
 
-    private static void relay(HttpResponse<byte[]> response, HttpServletResponse out) throws IOException {
+    private static void relay(HttpResponse<byte[]> response, HttpServletResponse out)
+            throws IOException {
         out.setStatus(response.statusCode());
-        for (String name : RELAYED_HEADERS) response.headers().firstValue(name).ifPresent(value -> out.setHeader(name, value));
+        for (String name : RELAYED_HEADERS) {
+            response.headers().firstValue(name).ifPresent(value -> out.setHeader(name, value));
+        }
         out.setContentLength(response.body().length);
         out.getOutputStream().write(response.body());
     }

@@ -1,9 +1,13 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.lease.LeaseController;
+
 import org.springframework.context.SmartLifecycle;
 
-/** Releases the lease as the first step of shutdown, so that another coordinator becomes the leader while this one drains its requests. */
+/**
+ * Releases the lease as the first step of shutdown, so that another coordinator becomes the leader
+ * while this one drains its requests.
+ */
 final class LeaseReleaseLifecycle implements SmartLifecycle {
 
     private final LeaseController lease;
@@ -29,7 +33,9 @@ final class LeaseReleaseLifecycle implements SmartLifecycle {
         return running;
     }
 
-    /** Spring stops the highest phase first. The web server's graceful shutdown has a lower phase. */
+    /**
+     * Spring stops the highest phase first. The web server's graceful shutdown has a lower phase.
+     */
     @Override
     public int getPhase() {
         return Integer.MAX_VALUE;

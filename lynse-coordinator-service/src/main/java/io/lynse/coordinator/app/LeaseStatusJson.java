@@ -1,12 +1,18 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.lease.LeaseStatus;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Builds the lease part of {@code /coordinator_status}. In addition to LynseDB's keys, it has {@code leads}, {@code other_coordinators} (those seen within one lease duration), and {@code warning} if another process uses this coordinator's id. */
+/**
+ * Builds the lease part of {@code /coordinator_status}. In addition to LynseDB's keys, it has
+ * {@code leads}, {@code other_coordinators} (those seen within one lease duration), and {@code
+ * warning} if another process uses this coordinator's id.
+ */
 final class LeaseStatusJson {
 
     private LeaseStatusJson() {}
@@ -17,10 +23,26 @@ final class LeaseStatusJson {
         out.put("leads", status.isLeader());
         out.put("leader", status.leader() == null ? null : leader(status.leader()));
         out.put("lease_enabled", true);
-        out.put("other_coordinators", status.others().stream().map(other -> Map.of("id", other.process().coordinator(), "uri", other.uri())).toList());
+        out.put(
+                "other_coordinators",
+                status.others().stream()
+                        .map(
+                                other ->
+                                        Map.of(
+                                                "id",
+                                                other.process().coordinator(),
+                                                "uri",
+                                                other.uri()))
+                        .toList());
         if (status.olderDuplicate() != null) {
-            out.put("warning", "another process with coordinator id " + status.olderDuplicate().process().coordinator() + " is running at " + status.olderDuplicate().uri()
-                    + ": this process serves requests but cannot become the leader while the other one runs; give each a unique --coordinator-id");
+            out.put(
+                    "warning",
+                    "another process with coordinator id "
+                            + status.olderDuplicate().process().coordinator()
+                            + " is running at "
+                            + status.olderDuplicate().uri()
+                            + ": this process serves requests but cannot become the leader while"
+                            + " the other one runs; give each a unique --coordinator-id");
         }
         return out;
     }

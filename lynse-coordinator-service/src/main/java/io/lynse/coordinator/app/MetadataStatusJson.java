@@ -7,23 +7,33 @@ import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the {@code metadata} object of {@code /coordinator_status}.
  *
- * <p>In addition to LynseDB's keys, it has {@code decides}, {@code leader}, {@code connected_owner}, {@code degraded_reasons}, {@code warnings}, {@code configured_owners} and {@code cache_path}, and each owner has {@code node_id} and {@code role}. In {@code single} mode, {@code owners} is a list of addresses and {@code owner_states} has the details.
+ * <p>In addition to LynseDB's keys, it has {@code decides}, {@code leader}, {@code
+ * connected_owner}, {@code degraded_reasons}, {@code warnings}, {@code configured_owners} and
+ * {@code cache_path}, and each owner has {@code node_id} and {@code role}. In {@code single} mode,
+ * {@code owners} is a list of addresses and {@code owner_states} has the details.
  */
 final class MetadataStatusJson {
 
     private MetadataStatusJson() {}
 
-    static Map<String, @Nullable Object> of(QuorumHealth health, OwnersStatus status, ClusterImage image, CoordinatorSettings settings) {
-        List<Map<String, @Nullable Object>> states = health.owners().stream().map(MetadataStatusJson::owner).toList();
+    static Map<String, @Nullable Object> of(
+            QuorumHealth health,
+            OwnersStatus status,
+            ClusterImage image,
+            CoordinatorSettings settings) {
+        List<Map<String, @Nullable Object>> states =
+                health.owners().stream().map(MetadataStatusJson::owner).toList();
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("mode", health.isReplicated() ? "replicated" : "single");
         json.put("replicated", health.isReplicated());
@@ -36,10 +46,20 @@ final class MetadataStatusJson {
         json.put("healthy_owners", health.healthyCount());
         json.put("quorum", health.quorum());
         json.put("decides", health.hasQuorum());
-        json.put("leader", health.owners().stream().filter(owner -> owner.role() == RaftRole.LEADER).map(owner -> owner.address().uri()).findFirst().orElse(null));
+        json.put(
+                "leader",
+                health.owners().stream()
+                        .filter(owner -> owner.role() == RaftRole.LEADER)
+                        .map(owner -> owner.address().uri())
+                        .findFirst()
+                        .orElse(null));
         json.put("connected_owner", health.followed() == null ? null : health.followed().uri());
         json.put("committed_version", image.metaEpoch());
-        json.put("degraded", status.isDegraded() || health.rollback() != null || health.healthyCount() < health.owners().size());
+        json.put(
+                "degraded",
+                status.isDegraded()
+                        || health.rollback() != null
+                        || health.healthyCount() < health.owners().size());
         ClusterInfo.putProblems(json, degradedReasons(health, status));
         json.put("warnings", status.warnings());
         json.put("configured_owners", uris(settings.owners()));
@@ -59,7 +79,10 @@ final class MetadataStatusJson {
         return out;
     }
 
-    /** Returns the metadata problems for {@code degraded_reasons}, here and in {@code /cluster_info}. */
+    /**
+     * Returns the metadata problems for {@code degraded_reasons}, here and in {@code
+     * /cluster_info}.
+     */
     static List<Problem> degradedReasons(QuorumHealth health, OwnersStatus status) {
         var reasons = new ArrayList<>(health.problems());
         reasons.addAll(status.problems());

@@ -12,10 +12,12 @@ import io.lynse.http.route.Envelope;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.List;
-import java.util.Map;
+
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.List;
+import java.util.Map;
 
 /** Operator commands for the whole cluster: {@code POST /cluster/<command>}. */
 @Controller
@@ -27,51 +29,96 @@ final class OperatorController {
     private final GroupService groups;
     private final MinActiveMembersService minimum;
 
-    OperatorController(OwnerController owners, GroupService groups, MinActiveMembersService minimum) {
+    OperatorController(
+            OwnerController owners, GroupService groups, MinActiveMembersService minimum) {
         this.owners = owners;
         this.groups = groups;
         this.minimum = minimum;
     }
 
-    /** Sets the metadata owners to {@code owners}: one shard node, or at least three. Responds when the new owners store the metadata. */
+    /**
+     * Sets the metadata owners to {@code owners}: one shard node, or at least three. Responds when
+     * the new owners store the metadata.
+     */
     @PostMapping("/cluster/change-owners")
     Envelope changeOwners(JsonObject body, Deadline deadline) {
         body.allowOnly("owners");
         List<NodeAddress> wanted = AuditedOperation.addresses("owners", body.texts("owners"));
-        OwnersStatus status = AuditedOperation.audited("change_owners", Map.of("owners", wanted), () -> owners.change(wanted, deadline));
-        return Envelope.of().with("owners", status.owners().stream().map(OwnersStatus.OwnerInfo::uri).toList());
+        OwnersStatus status =
+                AuditedOperation.audited(
+                        "change_owners",
+                        Map.of("owners", wanted),
+                        () -> owners.change(wanted, deadline));
+        return Envelope.of()
+                .with("owners", status.owners().stream().map(OwnersStatus.OwnerInfo::uri).toList());
     }
 
-    /** Adds a shard group with {@code name}, {@code primary} and {@code replicas} as in cluster.json. Responds when the group is in the metadata. Its nodes join at the next probe. */
+    /**
+     * Adds a shard group with {@code name}, {@code primary} and {@code replicas} as in
+     * cluster.json. Responds when the group is in the metadata. Its nodes join at the next probe.
+     */
     @PostMapping("/cluster/add-group")
     Envelope addGroup(JsonObject body, Deadline deadline) {
         body.allowOnly("name", "primary", "replicas");
         ShardGroupId name = AuditedOperation.group("name", body.text("name"));
         NodeAddress primary = AuditedOperation.address("primary", body.text("primary"));
-        List<NodeAddress> replicas = body.raw("replicas") == null ? List.of() : AuditedOperation.addresses("replicas", body.texts("replicas"));
-        ShardGroupImage added = AuditedOperation.audited(
-                "add_group", Map.of("group", name, "primary", primary, "replicas", replicas), () -> groups.add(name, primary, replicas, deadline));
-        return Envelope.of().with("name", name.value()).with("primary", added.primary().uri())
-                .with("replicas", added.replicas().stream().map(replica -> replica.member().uri()).toList())
-                .with("note", "only new collections use this group; existing collections keep their groups, and no rows are moved");
+        List<NodeAddress> replicas =
+                body.raw("replicas") == null
+                        ? List.of()
+                        : AuditedOperation.addresses("replicas", body.texts("replicas"));
+        ShardGroupImage added =
+                AuditedOperation.audited(
+                        "add_group",
+                        Map.of("group", name, "primary", primary, "replicas", replicas),
+                        () -> groups.add(name, primary, replicas, deadline));
+        return Envelope.of()
+                .with("name", name.value())
+                .with("primary", added.primary().uri())
+                .with(
+                        "replicas",
+                        added.replicas().stream().map(replica -> replica.member().uri()).toList())
+                .with(
+                        "note",
+                        "only new collections use this group; existing collections keep their"
+                                + " groups, and no rows are moved");
     }
 
-    /** Sets {@code min_active_members}. The response lists the primaries that have not confirmed the new value yet. */
+    /**
+     * Sets {@code min_active_members}. The response lists the primaries that have not confirmed the
+     * new value yet.
+     */
     @PostMapping("/cluster/set-min-active-members")
     Envelope setMinActiveMembers(JsonObject body, Deadline deadline) {
         body.allowOnly(MIN_ACTIVE_MEMBERS);
         int members = minActiveMembers(body);
         Map<String, Object> fields = Map.of(MIN_ACTIVE_MEMBERS, members);
-        MinActiveMembersService.Result result = AuditedOperation.audited("set_min_active_members", fields, () -> minimum.change(members, deadline));
-        if (!result.unconfirmed().isEmpty()) AuditedOperation.audit("set_min_active_members", fields, "not confirmed yet by " + String.join(", ", result.unconfirmed()));
-        return Envelope.of().with(MIN_ACTIVE_MEMBERS, result.minActiveMembers()).with("unconfirmed", result.unconfirmed());
+        MinActiveMembersService.Result result =
+                AuditedOperation.audited(
+                        "set_min_active_members", fields, () -> minimum.change(members, deadline));
+        if (!result.unconfirmed().isEmpty()) {
+            AuditedOperation.audit(
+                    "set_min_active_members",
+                    fields,
+                    "not confirmed yet by " + String.join(", ", result.unconfirmed()));
+        }
+        return Envelope.of()
+                .with(MIN_ACTIVE_MEMBERS, result.minActiveMembers())
+                .with("unconfirmed", result.unconfirmed());
     }
 
     private static int minActiveMembers(JsonObject body) {
         body.require(MIN_ACTIVE_MEMBERS);
-        boolean isNegative = body.raw(MIN_ACTIVE_MEMBERS) instanceof Long number && number < 0; // natural() would reject it without naming the field
+        // natural() would reject it without naming the field.
+        boolean isNegative = body.raw(MIN_ACTIVE_MEMBERS) instanceof Long number && number < 0;
         int members = isNegative ? 0 : body.nonNegativeInt(MIN_ACTIVE_MEMBERS, 0);
-        if (members < 1) throw new LynseException(LynseError.invalid(MIN_ACTIVE_MEMBERS, MIN_ACTIVE_MEMBERS + " must be at least 1: " + body.raw(MIN_ACTIVE_MEMBERS)));
+        if (members < 1) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            MIN_ACTIVE_MEMBERS,
+                            MIN_ACTIVE_MEMBERS
+                                    + " must be at least 1: "
+                                    + body.raw(MIN_ACTIVE_MEMBERS)));
+        }
         return members;
     }
 }

@@ -6,13 +6,19 @@ import io.lynse.coordinator.peer.HttpPeers;
 import io.lynse.coordinator.peer.PeerJson;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Receives messages from other coordinators. Responds with 204 and processes each message asynchronously. */
+import java.io.IOException;
+
+/**
+ * Receives messages from other coordinators. Responds with 204 and processes each message
+ * asynchronously.
+ */
 @RestController
 final class PeerController {
 
@@ -29,9 +35,16 @@ final class PeerController {
 
     @PostMapping(HttpPeers.PATH)
     void receive(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        if (!keys.accepts(request.getHeader(CoordinatorKeys.HEADER))) throw new LynseException(new LynseError.Unauthorized("this route accepts only coordinators of this cluster; check --shard-api-key"));
+        if (!keys.accepts(request.getHeader(CoordinatorKeys.HEADER))) {
+            throw new LynseException(
+                    new LynseError.Unauthorized(
+                            "this route accepts only coordinators of this cluster; check"
+                                    + " --shard-api-key"));
+        }
         byte[] body = request.getInputStream().readNBytes(BODY_MAX + 1);
-        if (body.length > BODY_MAX) throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
+        if (body.length > BODY_MAX) {
+            throw new LynseException(new LynseError.PayloadTooLarge(body.length, BODY_MAX));
+        }
         monitors.onPeerMessage(PeerJson.decode(body));
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }

@@ -2,7 +2,10 @@ package io.lynse.coordinator.app;
 
 import java.util.function.Supplier;
 
-/** Lets SIGTERM interrupt a blocked startup. Spring's shutdown hook waits for startup to finish, which can take a long time if the coordinator is waiting for other nodes. */
+/**
+ * Lets SIGTERM interrupt a blocked startup. Spring's shutdown hook waits for startup to finish,
+ * which can take a long time if the coordinator is waiting for other nodes.
+ */
 final class StartupInterrupter {
 
     private StartupInterrupter() {}

@@ -9,6 +9,9 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,12 +20,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the changes that make a primary's catalog match the cluster metadata.
  *
- * <p>A node can join the cluster only while it is empty. A collection that is on the primary but not in the metadata has therefore been dropped, unless the metadata never allocated its id. In that case the metadata is older than the group, for example because the owners were restored from a backup. Nothing may be changed then, because a drop would delete acknowledged rows.
+ * <p>A node can join the cluster only while it is empty. A collection that is on the primary but
+ * not in the metadata has therefore been dropped, unless the metadata never allocated its id. In
+ * that case the metadata is older than the group, for example because the owners were restored from
+ * a backup. Nothing may be changed then, because a drop would delete acknowledged rows.
  */
 final class CatalogDiff {
 
@@ -47,60 +52,88 @@ final class CatalogDiff {
     /**
      * Compares a group's catalog with the metadata.
      *
-     * @param image must be read after the listing, so that a concurrently created collection is never mistaken for a dropped one
+     * @param image must be read after the listing, so that a concurrently created collection is
+     *     never mistaken for a dropped one
      */
     static Comparison between(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
-        List<CollectionId> unknown = actual.collections().stream()
-                .map(CollectionInfo::id)
-                .filter(id -> id.value() >= image.nextCollectionId())
-                .sorted(Comparator.comparingLong(CollectionId::value))
-                .toList();
-        return unknown.isEmpty() ? new Comparison.Differs(repairs(image, group, actual)) : new Comparison.MetadataIsOlder(unknown);
+        List<CollectionId> unknown =
+                actual.collections().stream()
+                        .map(CollectionInfo::id)
+                        .filter(id -> id.value() >= image.nextCollectionId())
+                        .sorted(Comparator.comparingLong(CollectionId::value))
+                        .toList();
+        return unknown.isEmpty()
+                ? new Comparison.Differs(repairs(image, group, actual))
+                : new Comparison.MetadataIsOlder(unknown);
     }
 
-    private static List<CatalogRepair> repairs(ClusterImage image, ShardGroupId group, GroupCatalog actual) {
+    private static List<CatalogRepair> repairs(
+            ClusterImage image, ShardGroupId group, GroupCatalog actual) {
         var repairs = new ArrayList<CatalogRepair>();
         var stored = new HashMap<CollectionId, CollectionInfo>();
         actual.collections().forEach(info -> stored.put(info.id(), info));
-        List<CollectionImage> declared = image.collections().values().stream()
-                .filter(collection -> collection.table().groups().contains(group))
-                .toList();
+        List<CollectionImage> declared =
+                image.collections().values().stream()
+                        .filter(collection -> collection.table().groups().contains(group))
+                        .toList();
         addDrops(image, declared, actual, stored.keySet(), repairs);
         for (String database : image.databases()) {
-            if (!actual.databases().contains(database)) repairs.add(new CatalogRepair.CreateDatabase(database));
+            if (!actual.databases().contains(database)) {
+                repairs.add(new CatalogRepair.CreateDatabase(database));
+            }
         }
         for (CollectionImage collection : declared) {
             CollectionInfo info = stored.get(collection.id());
-            if (info == null) repairs.add(new CatalogRepair.Create(collection));
-            else addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
+            if (info == null) {
+                repairs.add(new CatalogRepair.Create(collection));
+            } else {
+                addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
+            }
         }
         return repairs;
     }
 
     /** Adds the drops. They must come first, because a new collection may reuse a dropped name. */
     private static void addDrops(
-            ClusterImage image, List<CollectionImage> declared, GroupCatalog actual, Set<CollectionId> stored, List<CatalogRepair> repairs) {
-        Set<CollectionId> known = declared.stream().map(CollectionImage::id).collect(Collectors.toSet());
+            ClusterImage image,
+            List<CollectionImage> declared,
+            GroupCatalog actual,
+            Set<CollectionId> stored,
+            List<CatalogRepair> repairs) {
+        Set<CollectionId> known =
+                declared.stream().map(CollectionImage::id).collect(Collectors.toSet());
         stored.stream()
                 .filter(id -> !known.contains(id))
                 .sorted(Comparator.comparingLong(CollectionId::value))
                 .forEach(id -> repairs.add(new CatalogRepair.Drop(id)));
         for (String database : actual.databases()) {
-            if (!image.databases().contains(database)) repairs.add(new CatalogRepair.DropDatabase(database, image.nextCollectionId()));
+            if (!image.databases().contains(database)) {
+                repairs.add(new CatalogRepair.DropDatabase(database, image.nextCollectionId()));
+            }
         }
     }
 
     private static void addUpdates(
-            CollectionImage collection, CollectionInfo actual, @Nullable IndexParameters parameters, List<CatalogRepair> repairs) {
-        if (!indexMatches(actual, parameters, collection)) repairs.add(new CatalogRepair.SetIndex(collection));
+            CollectionImage collection,
+            CollectionInfo actual,
+            @Nullable IndexParameters parameters,
+            List<CatalogRepair> repairs) {
+        if (!indexMatches(actual, parameters, collection)) {
+            repairs.add(new CatalogRepair.SetIndex(collection));
+        }
         String description = collection.description();
-        if (description != null && !description.equals(actual.description())) repairs.add(new CatalogRepair.SetDescription(collection, description));
+        if (description != null && !description.equals(actual.description())) {
+            repairs.add(new CatalogRepair.SetDescription(collection, description));
+        }
     }
 
-    private static boolean indexMatches(CollectionInfo actual, @Nullable IndexParameters parameters, CollectionImage wanted) {
+    private static boolean indexMatches(
+            CollectionInfo actual, @Nullable IndexParameters parameters, CollectionImage wanted) {
         IndexMode mode = wanted.indexMode();
         if (!Objects.equals(text(mode), text(actual.indexMode()))) return false;
-        return mode == null || parameters == null || parameters.equals(OutgoingEntry.indexParameters(wanted, mode));
+        return mode == null
+                || parameters == null
+                || parameters.equals(OutgoingEntry.indexParameters(wanted, mode));
     }
 
     private static @Nullable String text(@Nullable IndexMode mode) {

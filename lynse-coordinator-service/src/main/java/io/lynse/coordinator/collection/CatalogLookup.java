@@ -8,20 +8,29 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Resolves database and collection names. If the local image lacks a name, the metadata owners are consulted before the name is reported as missing. */
+/**
+ * Resolves database and collection names. If the local image lacks a name, the metadata owners are
+ * consulted before the name is reported as missing.
+ */
 public final class CatalogLookup {
 
     /** The longest wait for the metadata owners to confirm an image. */
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(15);
-    /** The timeout of, and the minimum interval between, metadata checks after a dimension mismatch. It is short, so that the client gets its error promptly even without a quorum. */
+
+    /**
+     * The timeout of, and the minimum interval between, metadata checks after a dimension mismatch.
+     * It is short, so that the client gets its error promptly even without a quorum.
+     */
     private static final Duration MISMATCH_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final MetadataAuthority authority;
-    private volatile long lastMismatchCheckNanos = System.nanoTime() - MISMATCH_CHECK_INTERVAL.toNanos();
+    private volatile long lastMismatchCheckNanos =
+            System.nanoTime() - MISMATCH_CHECK_INTERVAL.toNanos();
 
     public CatalogLookup(MetadataAuthority authority) {
         this.authority = authority;
@@ -33,15 +42,22 @@ public final class CatalogLookup {
      * @throws LynseException NotFound if the database or the collection does not exist
      */
     public CollectionImage require(CollectionName name) {
-        return find(name).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", name.collection())));
+        return find(name)
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        new LynseError.NotFound("collection", name.collection())));
     }
 
     /**
      * Runs a request on the collection with this name.
      *
-     * <p>If the request fails because the collection was dropped, it is retried on the collection that has the name now. Nothing is applied twice, because the effects of the first attempt were dropped with the old collection.
+     * <p>If the request fails because the collection was dropped, it is retried on the collection
+     * that has the name now. Nothing is applied twice, because the effects of the first attempt
+     * were dropped with the old collection.
      *
-     * @throws LynseException NotFound if no collection has the name any more, or any failure of the request
+     * @throws LynseException NotFound if no collection has the name any more, or any failure of the
+     *     request
      */
     public <T> T withCollection(CollectionName name, Function<CollectionImage, T> request) {
         while (true) {
@@ -49,18 +65,30 @@ public final class CatalogLookup {
             try {
                 return request.apply(collection);
             } catch (LynseException failed) {
-                if (stillExists(collection.id(), failed.error() instanceof LynseError.NotFound)) throw failed;
+                if (stillExists(collection.id(), failed.error() instanceof LynseError.NotFound)) {
+                    throw failed;
+                }
             }
         }
     }
 
-    /** Runs a request that carries vectors of the given dimension. On a mismatch, first checks that the collection has not been dropped and recreated. */
-    public <T> T withCollection(CollectionName name, int dimension, Function<CollectionImage, T> request) {
-        return withCollection(name, collection -> {
-            boolean fits = collection.dimension() == 0 || collection.dimension() == dimension;
-            if (!fits && !probablyStillExists(collection.id())) throw new LynseException(new LynseError.NotFound("collection", collection.id().toString()));
-            return request.apply(collection);
-        });
+    /**
+     * Runs a request that carries vectors of the given dimension. On a mismatch, first checks that
+     * the collection has not been dropped and recreated.
+     */
+    public <T> T withCollection(
+            CollectionName name, int dimension, Function<CollectionImage, T> request) {
+        return withCollection(
+                name,
+                collection -> {
+                    boolean fits =
+                            collection.dimension() == 0 || collection.dimension() == dimension;
+                    if (!fits && !probablyStillExists(collection.id())) {
+                        throw new LynseException(
+                                new LynseError.NotFound("collection", collection.id().toString()));
+                    }
+                    return request.apply(collection);
+                });
     }
 
     private boolean stillExists(CollectionId id, boolean confirm) {
@@ -68,13 +96,20 @@ public final class CatalogLookup {
         return !confirm || confirmedImage().collection(id).isPresent();
     }
 
-    /** Checks whether a collection still exists after a dimension mismatch. A mismatch is almost always a client error and tends to repeat, so the metadata owners are consulted at most once per second. If they are unavailable, the local image is trusted. */
+    /**
+     * Checks whether a collection still exists after a dimension mismatch. A mismatch is almost
+     * always a client error and tends to repeat, so the metadata owners are consulted at most once
+     * per second. If they are unavailable, the local image is trusted.
+     */
     private boolean probablyStillExists(CollectionId id) {
         long now = System.nanoTime();
         if (now - lastMismatchCheckNanos < MISMATCH_CHECK_INTERVAL.toNanos()) return true;
         lastMismatchCheckNanos = now;
         try {
-            return authority.confirmedImage(Deadline.after(MISMATCH_CHECK_INTERVAL)).collection(id).isPresent();
+            return authority
+                    .confirmedImage(Deadline.after(MISMATCH_CHECK_INTERVAL))
+                    .collection(id)
+                    .isPresent();
         } catch (LynseException unavailable) {
             return true;
         }
@@ -89,12 +124,15 @@ public final class CatalogLookup {
         CollectionImage known = authority.image().collection(name);
         if (known != null) return Optional.of(known);
         ClusterImage confirmed = confirmedImage();
-        if (!confirmed.databases().contains(name.database())) throw new LynseException(new LynseError.NotFound("database", name.database()));
+        if (!confirmed.databases().contains(name.database())) {
+            throw new LynseException(new LynseError.NotFound("database", name.database()));
+        }
         return Optional.ofNullable(confirmed.collection(name));
     }
 
     public boolean hasDatabase(String name) {
-        return authority.image().databases().contains(name) || confirmedImage().databases().contains(name);
+        return authority.image().databases().contains(name)
+                || confirmedImage().databases().contains(name);
     }
 
     public ClusterImage confirmedImage() {

@@ -3,7 +3,9 @@ package io.lynse.coordinator.collection;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 
-/** One change that makes a primary's catalog match the cluster metadata. Every repair is idempotent. */
+/**
+ * One change that makes a primary's catalog match the cluster metadata. Every repair is idempotent.
+ */
 public sealed interface CatalogRepair {
 
     record CreateDatabase(String database) implements CatalogRepair {}
@@ -11,7 +13,8 @@ public sealed interface CatalogRepair {
     /**
      * Drops a database.
      *
-     * @param idLimit the next collection id when the drop was decided; collections with this id or a higher one are kept
+     * @param idLimit the next collection id when the drop was decided; collections with this id or
+     *     a higher one are kept
      */
     record DropDatabase(String database, long idLimit) implements CatalogRepair {}
 
@@ -21,5 +24,6 @@ public sealed interface CatalogRepair {
 
     record SetIndex(CollectionImage collection) implements CatalogRepair {}
 
-    record SetDescription(CollectionImage collection, String description) implements CatalogRepair {}
+    record SetDescription(CollectionImage collection, String description)
+            implements CatalogRepair {}
 }

@@ -17,19 +17,23 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates, changes and drops databases and collections.
  *
- * <p>Each change is committed to the metadata first and then applied to the shard groups. A group that was unavailable is reconciled when it returns. A create that fails partway therefore still completes eventually.
+ * <p>Each change is committed to the metadata first and then applied to the shard groups. A group
+ * that was unavailable is reconciled when it returns. A create that fails partway therefore still
+ * completes eventually.
  */
 public final class CollectionService {
 
@@ -37,7 +41,10 @@ public final class CollectionService {
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
 
-    /** A dropped name is free as soon as the metadata commits the drop, so the request waits only briefly for unavailable groups. */
+    /**
+     * A dropped name is free as soon as the metadata commits the drop, so the request waits only
+     * briefly for unavailable groups.
+     */
     private static final Duration DROP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(2);
@@ -49,7 +56,8 @@ public final class CollectionService {
     private static final Duration RESPONSE_MARGIN = Duration.ofMillis(500);
 
     /** Appended to the error of a drop-and-create request that failed partway. */
-    private static final String PARTLY_APPLIED = "the operation was partly applied; a retry will first drop whatever exists by then";
+    private static final String PARTLY_APPLIED =
+            "the operation was partly applied; a retry will first drop whatever exists by then";
 
     private final MetadataAuthority authority;
     private final LeaderCommands commands;
@@ -66,8 +74,13 @@ public final class CollectionService {
      * @param writeIds supplies 16 random bytes
      */
     public CollectionService(
-            MetadataAuthority authority, LeaderCommands commands, CatalogLookup catalog, GroupCalls groups, FailureReports failureReports,
-            Function<ClusterImage, Optional<String>> outdatedReason, Supplier<byte[]> writeIds) {
+            MetadataAuthority authority,
+            LeaderCommands commands,
+            CatalogLookup catalog,
+            GroupCalls groups,
+            FailureReports failureReports,
+            Function<ClusterImage, Optional<String>> outdatedReason,
+            Supplier<byte[]> writeIds) {
         this.outdatedReason = outdatedReason;
         this.authority = authority;
         this.commands = commands;
@@ -81,15 +94,25 @@ public final class CollectionService {
         boolean dropped = dropIfExists && dropDatabase(database, deadline);
         try {
             LeaseEpoch lease = propose(new Command.CreateDatabase(database), deadline).lease();
-            applyCommitted(() -> applyToGroups(allGroups(), OutgoingEntry.createDatabase(database), lease, deadline));
+            applyCommitted(
+                    () ->
+                            applyToGroups(
+                                    allGroups(),
+                                    OutgoingEntry.createDatabase(database),
+                                    lease,
+                                    deadline));
         } catch (LynseException failed) {
-            throw dropped || dropIfExists && authority.image().databases().contains(database) ? failed.afterCompletedStep(PARTLY_APPLIED) : failed;
+            throw dropped || dropIfExists && authority.image().databases().contains(database)
+                    ? failed.afterCompletedStep(PARTLY_APPLIED)
+                    : failed;
         }
     }
 
     /** Drops a database and returns whether it existed. */
     public boolean dropDatabase(String database, Deadline deadline) {
-        // Read the id limit before proposing. The entry may reach a group much later, when the database has been recreated with new collections. The next reconciliation drops any collection that is created between this read and the proposal.
+        // Read the id limit before proposing. The entry may reach a group much later, when the
+        // database has been recreated with new collections. The next reconciliation drops any
+        // collection that is created between this read and the proposal.
         long idLimit = authority.image().nextCollectionId();
         LeaderCommands.Result dropped = propose(new Command.DropDatabase(database), deadline);
         if (dropped.records().isEmpty()) return false;
@@ -98,7 +121,8 @@ public final class CollectionService {
     }
 
     /** Opens or creates a collection. An existing collection keeps its stored settings. */
-    public CollectionImage open(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+    public CollectionImage open(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         if (!dropIfExists) return open(name, spec, deadline);
         spec.requireValid(); // validate before the old collection is dropped
         requireCurrentMetadata(deadline);
@@ -106,7 +130,9 @@ public final class CollectionService {
         try {
             return open(name, spec, deadline);
         } catch (LynseException failed) {
-            throw dropped || authority.image().collection(name) != null ? failed.afterCompletedStep(PARTLY_APPLIED) : failed;
+            throw dropped || authority.image().collection(name) != null
+                    ? failed.afterCompletedStep(PARTLY_APPLIED)
+                    : failed;
         }
     }
 
@@ -116,34 +142,59 @@ public final class CollectionService {
         requireCurrentMetadata(deadline);
         LeaseEpoch lease;
         try {
-            // As in LynseDB, a collection that is created through a coordinator has an index from the start.
-            lease = propose(new Command.DeclareCollection(name, spec, IndexMode.DEFAULT), deadline).lease();
+            // As in LynseDB, a collection that is created through a coordinator has an index from
+            // the start.
+            lease =
+                    propose(new Command.DeclareCollection(name, spec, IndexMode.DEFAULT), deadline)
+                            .lease();
         } catch (LynseException raced) {
             // Another client created the collection first, so open that one.
-            if (raced.error() instanceof LynseError.AlreadyExists) return checkElementType(catalog.require(name), spec);
+            if (raced.error() instanceof LynseError.AlreadyExists) {
+                return checkElementType(catalog.require(name), spec);
+            }
             throw raced;
         }
         CollectionImage declared = catalog.require(name);
-        applyCommitted(() -> applyToGroups(declared.table().groups(), OutgoingEntry.create(declared), lease, deadline));
+        applyCommitted(
+                () ->
+                        applyToGroups(
+                                declared.table().groups(),
+                                OutgoingEntry.create(declared),
+                                lease,
+                                deadline));
         return declared;
     }
 
     /**
      * Checks that the metadata is not older than the shard groups.
      *
-     * @throws LynseException Conflict if it is older, because the next collection id may already be in use
+     * @throws LynseException Conflict if it is older, because the next collection id may already be
+     *     in use
      */
     private void requireCurrentMetadata(Deadline deadline) {
-        if (outdatedReason.apply(authority.image()).isEmpty()) return; // the local image may lag, so confirm before rejecting
-        outdatedReason.apply(authority.confirmedImage(deadline)).ifPresent(reason -> {
-            throw new LynseException(new LynseError.Conflict("cannot create a collection: " + reason));
-        });
+        // The local image may lag, so confirm before rejecting.
+        if (outdatedReason.apply(authority.image()).isEmpty()) return;
+        outdatedReason
+                .apply(authority.confirmedImage(deadline))
+                .ifPresent(
+                        reason -> {
+                            throw new LynseException(
+                                    new LynseError.Conflict(
+                                            "cannot create a collection: " + reason));
+                        });
     }
 
     private static CollectionImage checkElementType(CollectionImage existing, CollectionSpec spec) {
         if (existing.elementType() == spec.elementType()) return existing;
-        throw new LynseException(LynseError.invalid("dtypes", "Invalid argument: collection " + existing.name().collection() + " stores "
-                + existing.elementType().text() + ", not " + spec.elementType().text()));
+        throw new LynseException(
+                LynseError.invalid(
+                        "dtypes",
+                        "Invalid argument: collection "
+                                + existing.name().collection()
+                                + " stores "
+                                + existing.elementType().text()
+                                + ", not "
+                                + spec.elementType().text()));
     }
 
     /**
@@ -155,75 +206,145 @@ public final class CollectionService {
         var existing = catalog.find(name);
         if (existing.isEmpty()) return false;
         LeaseEpoch lease = propose(new Command.DropCollection(name), deadline).lease();
-        drop(existing.get().table().groups(), OutgoingEntry.drop(existing.get().id()), lease, deadline);
+        drop(
+                existing.get().table().groups(),
+                OutgoingEntry.drop(existing.get().id()),
+                lease,
+                deadline);
         return true;
     }
 
-    private void drop(List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
+    private void drop(
+            List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         try {
             applyToGroups(targets, entry, lease, deadline.atMost(DROP_TIMEOUT));
         } catch (LynseException unavailable) {
-            log.atWarn().addKeyValue("entry", entry.name()).addKeyValue("reason", unavailable.error().message()).log("drop not applied on a shard group; it will be applied when the group is available");
+            log.atWarn()
+                    .addKeyValue("entry", entry.name())
+                    .addKeyValue("reason", unavailable.error().message())
+                    .log(
+                            "drop not applied on a shard group; it will be applied when the group"
+                                    + " is available");
         }
     }
 
-    public void updateDescription(CollectionImage collection, String description, Deadline deadline) {
-        LeaseEpoch lease = propose(new Command.UpdateDescription(collection.id(), description), deadline).lease();
-        applyCommitted(() -> applyToGroups(collection.table().groups(), OutgoingEntry.setDescription(collection.id(), description), lease, deadline));
+    public void updateDescription(
+            CollectionImage collection, String description, Deadline deadline) {
+        LeaseEpoch lease =
+                propose(new Command.UpdateDescription(collection.id(), description), deadline)
+                        .lease();
+        applyCommitted(
+                () ->
+                        applyToGroups(
+                                collection.table().groups(),
+                                OutgoingEntry.setDescription(collection.id(), description),
+                                lease,
+                                deadline));
     }
 
     /**
      * Sets the index mode on all groups, and waits until every primary has built the index.
      *
      * @param parameters a JSON object
-     * @throws LynseException OutcomeUnknown if the deadline passes while the builds continue; Conflict if a build fails
+     * @throws LynseException OutcomeUnknown if the deadline passes while the builds continue;
+     *     Conflict if a build fails
      */
-    public void setIndex(CollectionImage collection, @Nullable IndexMode mode, String parameters, Deadline deadline) {
-        LeaseEpoch lease = propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
+    public void setIndex(
+            CollectionImage collection,
+            @Nullable IndexMode mode,
+            String parameters,
+            Deadline deadline) {
+        LeaseEpoch lease =
+                propose(new Command.SetIndex(collection.id(), mode, parameters), deadline).lease();
         CollectionImage changed = catalog.require(collection.name());
-        applyCommitted(() -> applyToGroups(changed.table().groups(), OutgoingEntry.setIndex(changed), lease, deadline));
-        if (mode != null && mode.approximate()) groups.allOrThrow(changed.table().groups(), group -> awaitIndex(group, changed, deadline));
+        applyCommitted(
+                () ->
+                        applyToGroups(
+                                changed.table().groups(),
+                                OutgoingEntry.setIndex(changed),
+                                lease,
+                                deadline));
+        if (mode != null && mode.approximate()) {
+            groups.allOrThrow(
+                    changed.table().groups(), group -> awaitIndex(group, changed, deadline));
+        }
     }
 
     private static void applyCommitted(Runnable onGroups) {
         try {
             onGroups.run();
         } catch (LynseException failed) {
-            throw failed.afterCompletedStep("the change is committed to the metadata and will be applied to the remaining shard groups automatically");
+            throw failed.afterCompletedStep(
+                    "the change is committed to the metadata and will be applied to the remaining"
+                            + " shard groups automatically");
         }
     }
 
     private boolean awaitIndex(ShardGroupId group, CollectionImage collection, Deadline deadline) {
         while (true) {
-            IndexProgress progress = groups.onPrimary(group, INDEX_ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> {
-                Duration wait = Duration.ofNanos(Math.max(0, attempt.remainingNanos() - RESPONSE_MARGIN.toNanos()));
-                return node.awaitIndex(fence, collection.id(), wait, attempt);
-            });
+            IndexProgress progress =
+                    groups.onPrimary(
+                            group,
+                            INDEX_ATTEMPT_TIMEOUT,
+                            deadline,
+                            (node, fence, attempt) -> {
+                                Duration wait =
+                                        Duration.ofNanos(
+                                                Math.max(
+                                                        0,
+                                                        attempt.remainingNanos()
+                                                                - RESPONSE_MARGIN.toNanos()));
+                                return node.awaitIndex(fence, collection.id(), wait, attempt);
+                            });
             if (progress.failed()) {
-                throw new LynseException(new LynseError.Conflict("shard group " + group + ": the index build failed, so searches remain exact: " + progress.state()));
+                throw new LynseException(
+                        new LynseError.Conflict(
+                                "shard group "
+                                        + group
+                                        + ": the index build failed, so searches remain exact: "
+                                        + progress.state()));
             }
             if (!progress.building()) return true;
             if (deadline.remainingNanos() <= 2 * RESPONSE_MARGIN.toNanos()) {
-                throw new LynseException(new LynseError.OutcomeUnknown("shard group " + group + ": the index is not built yet (" + progress.state()
-                        + "); the build continues in the background"));
+                throw new LynseException(
+                        new LynseError.OutcomeUnknown(
+                                "shard group "
+                                        + group
+                                        + ": the index is not built yet ("
+                                        + progress.state()
+                                        + "); the build continues in the background"));
             }
         }
     }
 
     /** Compacts the collection on all its groups and returns the total number of rows removed. */
     public long compact(CollectionImage collection, Deadline deadline) {
-        return schema.compact(collection.table().groups(), OutgoingEntry.compact(collection.id(), writeIds.get()), deadline);
+        return schema.compact(
+                collection.table().groups(),
+                OutgoingEntry.compact(collection.id(), writeIds.get()),
+                deadline);
     }
 
-    /** Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as well as in the log. */
+    /**
+     * Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as
+     * well as in the log.
+     */
     public void checkpoint(CollectionImage collection, Deadline deadline) {
-        groups.allOrThrow(collection.table().groups(), group -> groups.onPrimary(group, CHECKPOINT_TIMEOUT, deadline, (node, fence, attempt) -> {
-            node.checkpoint(fence, collection.id(), attempt);
-            return true;
-        }));
+        groups.allOrThrow(
+                collection.table().groups(),
+                group ->
+                        groups.onPrimary(
+                                group,
+                                CHECKPOINT_TIMEOUT,
+                                deadline,
+                                (node, fence, attempt) -> {
+                                    node.checkpoint(fence, collection.id(), attempt);
+                                    return true;
+                                }));
     }
 
-    private void applyToGroups(List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
+    private void applyToGroups(
+            List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         try {
             schema.applyToAll(targets, entry, lease, deadline);
         } catch (LynseException failed) {

@@ -12,14 +12,19 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Makes a primary's catalog match the cluster metadata. This applies the creates, drops and changes that the group missed while it was unavailable. */
+/**
+ * Makes a primary's catalog match the cluster metadata. This applies the creates, drops and changes
+ * that the group missed while it was unavailable.
+ */
 public final class Reconciler implements Consumer<ShardGroupId> {
 
     private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
@@ -32,7 +37,11 @@ public final class Reconciler implements Consumer<ShardGroupId> {
     private final GroupCalls groups;
     private final SchemaCalls schema;
 
-    public Reconciler(MetadataAuthority authority, Leadership leadership, GroupCalls groups, FailureReports failureReports) {
+    public Reconciler(
+            MetadataAuthority authority,
+            Leadership leadership,
+            GroupCalls groups,
+            FailureReports failureReports) {
         this.authority = authority;
         this.leadership = leadership;
         this.groups = groups;
@@ -47,24 +56,47 @@ public final class Reconciler implements Consumer<ShardGroupId> {
     @Override
     public void accept(ShardGroupId group) {
         Deadline deadline = Deadline.after(TOTAL_TIMEOUT);
-        // Use one lease epoch throughout, so that a listing from one epoch is never acted on in a later one.
-        LeaseEpoch lease = leadership.heldLease().orElseThrow(() -> new LynseException(leadership.noLeaderError()));
+        // Use one lease epoch throughout, so that a listing from one epoch is never acted on in a
+        // later one.
+        LeaseEpoch lease =
+                leadership
+                        .heldLease()
+                        .orElseThrow(() -> new LynseException(leadership.noLeaderError()));
         var reconciliation = new Reconciliation(group);
         while (true) {
             switch (reconciliation.next()) {
-                case Step.ListCatalog() -> reconciliation.onListed(groups.onPrimary(group, ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> node.listCollections(fence.withLease(lease), attempt)));
-                case Step.ConfirmImage() -> reconciliation.onImageConfirmed(authority.confirmedImage(deadline));
+                case Step.ListCatalog() ->
+                        reconciliation.onListed(
+                                groups.onPrimary(
+                                        group,
+                                        ATTEMPT_TIMEOUT,
+                                        deadline,
+                                        (node, fence, attempt) ->
+                                                node.listCollections(
+                                                        fence.withLease(lease), attempt)));
+                case Step.ConfirmImage() ->
+                        reconciliation.onImageConfirmed(authority.confirmedImage(deadline));
                 case Step.Repair(var repairs) -> {
-                    log.atInfo().addKeyValue("group", group).addKeyValue("repairs", CatalogDiff.counts(repairs)).log("catalog reconciled");
+                    log.atInfo()
+                            .addKeyValue("group", group)
+                            .addKeyValue("repairs", CatalogDiff.counts(repairs))
+                            .log("catalog reconciled");
                     repair(group, repairs, lease, deadline);
                     reconciliation.onRepaired();
                 }
                 case Step.Done() -> {
                     return;
                 }
-                case Step.MetadataIsOlder(var unknown) -> throw new LynseException(new LynseError.Conflict(
-                        "the cluster's metadata is older than shard group " + group + ", which holds collections " + unknown
-                                + " that the metadata does not know; the group was left unchanged: " + MetadataRecovery.ROLLBACK_ADVICE));
+                case Step.MetadataIsOlder(var unknown) ->
+                        throw new LynseException(
+                                new LynseError.Conflict(
+                                        "the cluster's metadata is older than shard group "
+                                                + group
+                                                + ", which holds collections "
+                                                + unknown
+                                                + " that the metadata does not know; the group was"
+                                                + " left unchanged: "
+                                                + MetadataRecovery.ROLLBACK_ADVICE));
             }
         }
     }
@@ -72,19 +104,29 @@ public final class Reconciler implements Consumer<ShardGroupId> {
     /**
      * Applies repairs in order. A permanently rejected repair does not block the later ones.
      *
-     * @throws LynseException the first permanent rejection, after all other repairs have been applied
+     * @throws LynseException the first permanent rejection, after all other repairs have been
+     *     applied
      */
-    private void repair(ShardGroupId group, List<CatalogRepair> repairs, LeaseEpoch lease, Deadline deadline) {
+    private void repair(
+            ShardGroupId group, List<CatalogRepair> repairs, LeaseEpoch lease, Deadline deadline) {
         LynseException firstRejection = null;
         for (CatalogRepair repair : repairs) {
-            // A new leader may have changed the group since. The group also rejects this repair once it has seen the new lease epoch.
-            if (!leadership.heldLease().equals(Optional.of(lease))) throw new LynseException(leadership.noLeaderError());
+            // A new leader may have changed the group since. The group also rejects this repair
+            // once it has seen the new lease epoch.
+            if (!leadership.heldLease().equals(Optional.of(lease))) {
+                throw new LynseException(leadership.noLeaderError());
+            }
             try {
                 schema.repair(group, entry(repair), lease, deadline);
             } catch (LynseException failed) {
-                if (failed.error() instanceof LynseError.NotFound) return; // the listing is outdated; the next round lists again
+                // The listing is outdated; the next round lists again.
+                if (failed.error() instanceof LynseError.NotFound) return;
                 if (!isPermanent(failed.error())) throw failed;
-                log.atWarn().addKeyValue("group", group).addKeyValue("repair", repair).addKeyValue("reason", failed.getMessage()).log("catalog repair rejected");
+                log.atWarn()
+                        .addKeyValue("group", group)
+                        .addKeyValue("repair", repair)
+                        .addKeyValue("reason", failed.getMessage())
+                        .log("catalog repair rejected");
                 if (firstRejection == null) firstRejection = failed;
             }
         }
@@ -92,17 +134,22 @@ public final class Reconciler implements Consumer<ShardGroupId> {
     }
 
     private static boolean isPermanent(LynseError error) {
-        return error instanceof LynseError.InvalidArgument || error instanceof LynseError.AlreadyExists || error instanceof LynseError.Conflict;
+        return error instanceof LynseError.InvalidArgument
+                || error instanceof LynseError.AlreadyExists
+                || error instanceof LynseError.Conflict;
     }
 
     private static OutgoingEntry entry(CatalogRepair repair) {
         return switch (repair) {
-            case CatalogRepair.CreateDatabase(String database) -> OutgoingEntry.createDatabase(database);
-            case CatalogRepair.DropDatabase(String database, long idLimit) -> OutgoingEntry.dropDatabase(database, idLimit);
+            case CatalogRepair.CreateDatabase(String database) ->
+                    OutgoingEntry.createDatabase(database);
+            case CatalogRepair.DropDatabase(String database, long idLimit) ->
+                    OutgoingEntry.dropDatabase(database, idLimit);
             case CatalogRepair.Create(var collection) -> OutgoingEntry.create(collection);
             case CatalogRepair.Drop(var id) -> OutgoingEntry.drop(id);
             case CatalogRepair.SetIndex(var collection) -> OutgoingEntry.setIndex(collection);
-            case CatalogRepair.SetDescription(var collection, String description) -> OutgoingEntry.setDescription(collection.id(), description);
+            case CatalogRepair.SetDescription(var collection, String description) ->
+                    OutgoingEntry.setDescription(collection.id(), description);
         };
     }
 }

@@ -5,13 +5,18 @@ import io.lynse.coordinator.shardclient.GroupCatalog;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
- * The state machine that reconciles one group's catalog. The caller performs each step and reports its result. Not thread-safe.
+ * The state machine that reconciles one group's catalog. The caller performs each step and reports
+ * its result. Not thread-safe.
  *
- * <p>The catalog is listed first, and then the image is confirmed. Every listed collection was therefore created before the image was read, so one that the image lacks has been dropped. In the opposite order, a new collection could be mistaken for a dropped one.
+ * <p>The catalog is listed first, and then the image is confirmed. Every listed collection was
+ * therefore created before the image was read, so one that the image lacks has been dropped. In the
+ * opposite order, a new collection could be mistaken for a dropped one.
  */
 public final class Reconciliation {
 
@@ -25,7 +30,10 @@ public final class Reconciliation {
         /** Apply the repairs in order, then call {@link #onRepaired}. */
         record Repair(List<CatalogRepair> repairs) implements Step {}
 
-        /** The catalog matches, or the round limit was reached. In the second case, a later failure report triggers another reconciliation. */
+        /**
+         * The catalog matches, or the round limit was reached. In the second case, a later failure
+         * report triggers another reconciliation.
+         */
         record Done() implements Step {}
 
         /**
@@ -36,7 +44,10 @@ public final class Reconciliation {
         record MetadataIsOlder(List<CollectionId> unknown) implements Step {}
     }
 
-    /** The maximum number of rounds. Each round picks up changes that were made during the previous one. */
+    /**
+     * The maximum number of rounds. Each round picks up changes that were made during the previous
+     * one.
+     */
     private static final int ROUNDS_MAX = 5;
 
     private final ShardGroupId group;
@@ -60,10 +71,13 @@ public final class Reconciliation {
     public void onImageConfirmed(ClusterImage image) {
         GroupCatalog listed = listing;
         if (listed == null) throw new IllegalStateException("the catalog has not been listed yet");
-        step = switch (CatalogDiff.between(image, group, listed)) {
-            case Comparison.Differs(var repairs) -> repairs.isEmpty() ? new Step.Done() : new Step.Repair(repairs);
-            case Comparison.MetadataIsOlder(var unknown) -> new Step.MetadataIsOlder(unknown);
-        };
+        step =
+                switch (CatalogDiff.between(image, group, listed)) {
+                    case Comparison.Differs(var repairs) ->
+                            repairs.isEmpty() ? new Step.Done() : new Step.Repair(repairs);
+                    case Comparison.MetadataIsOlder(var unknown) ->
+                            new Step.MetadataIsOlder(unknown);
+                };
     }
 
     public void onRepaired() {

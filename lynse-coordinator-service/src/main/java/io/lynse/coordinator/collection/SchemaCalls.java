@@ -10,11 +10,16 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
-import java.time.Duration;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/** Sends schema changes and compactions to shard groups as log entries. The calls are idempotent: creating something that exists, or dropping something that does not, counts as success. */
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Sends schema changes and compactions to shard groups as log entries. The calls are idempotent:
+ * creating something that exists, or dropping something that does not, counts as success.
+ */
 final class SchemaCalls {
 
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
@@ -28,26 +33,32 @@ final class SchemaCalls {
     }
 
     /**
-     * Applies an entry to the groups in parallel. A group that fails is reconciled when it responds again.
+     * Applies an entry to the groups in parallel. A group that fails is reconciled when it responds
+     * again.
      *
-     * @param lease the lease epoch of the decision; a group that has seen a later epoch rejects the entry
+     * @param lease the lease epoch of the decision; a group that has seen a later epoch rejects the
+     *     entry
      * @throws LynseException the first failure, with the name of the group
      */
-    void applyToAll(List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
+    void applyToAll(
+            List<ShardGroupId> targets, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         List<Long> _ = groups.allOrThrow(targets, group -> apply(group, entry, lease, deadline));
     }
 
     /**
-     * Compacts the groups in parallel. Unlike a schema change, a failed compaction is not retried by reconciliation.
+     * Compacts the groups in parallel. Unlike a schema change, a failed compaction is not retried
+     * by reconciliation.
      *
      * @return the number of rows removed
-     * @throws LynseException the first failure; OutcomeUnknown if some group was or may have been compacted
+     * @throws LynseException the first failure; OutcomeUnknown if some group was or may have been
+     *     compacted
      */
     long compact(List<ShardGroupId> targets, OutgoingEntry compaction, Deadline deadline) {
         long removed = 0;
         boolean partlyApplied = false;
         LynseError first = null;
-        for (Result<Long> result : groups.inParallel(targets, group -> apply(group, compaction, null, deadline))) {
+        for (Result<Long> result :
+                groups.inParallel(targets, group -> apply(group, compaction, null, deadline))) {
             switch (result) {
                 case Result.Done<Long>(Long rows) -> {
                     removed += rows;
@@ -61,10 +72,16 @@ final class SchemaCalls {
         }
         if (first == null) return removed;
         var failed = new LynseException(first);
-        throw partlyApplied ? failed.afterCompletedStep("other shard groups may already have been compacted") : failed;
+        throw partlyApplied
+                ? failed.afterCompletedStep("other shard groups may already have been compacted")
+                : failed;
     }
 
-    private long apply(ShardGroupId group, OutgoingEntry entry, @Nullable LeaseEpoch lease, Deadline deadline) {
+    private long apply(
+            ShardGroupId group,
+            OutgoingEntry entry,
+            @Nullable LeaseEpoch lease,
+            Deadline deadline) {
         try {
             return groups.write(group, ATTEMPT_TIMEOUT, deadline, append(entry, lease));
         } catch (LynseException failed) {
@@ -76,21 +93,27 @@ final class SchemaCalls {
     /**
      * Applies one catalog repair.
      *
-     * @throws LynseException NotFound, without a retry, if the collection or its database does not exist
+     * @throws LynseException NotFound, without a retry, if the collection or its database does not
+     *     exist
      */
     void repair(ShardGroupId group, OutgoingEntry entry, LeaseEpoch lease, Deadline deadline) {
         groups.repair(group, ATTEMPT_TIMEOUT, deadline, append(entry, lease));
     }
 
-    private static GroupCalls.Attempt<EntryOutcome<Long>> append(OutgoingEntry entry, @Nullable LeaseEpoch lease) {
+    private static GroupCalls.Attempt<EntryOutcome<Long>> append(
+            OutgoingEntry entry, @Nullable LeaseEpoch lease) {
         return (node, fence, attempt) -> {
-            EntryOutcome<Long> outcome = node.append(lease == null ? fence : fence.withLease(lease), entry, attempt);
-            boolean done = outcome instanceof EntryOutcome.Rejected<Long>(LynseError rejection) && isAlreadyApplied(entry, rejection);
+            EntryOutcome<Long> outcome =
+                    node.append(lease == null ? fence : fence.withLease(lease), entry, attempt);
+            boolean done =
+                    outcome instanceof EntryOutcome.Rejected<Long>(LynseError rejection)
+                            && isAlreadyApplied(entry, rejection);
             return done ? new EntryOutcome.Done<>(0L) : outcome;
         };
     }
 
     private static boolean isAlreadyApplied(OutgoingEntry entry, LynseError error) {
-        return entry.isCreate() && error instanceof LynseError.AlreadyExists || entry.isDrop() && error instanceof LynseError.NotFound;
+        return entry.isCreate() && error instanceof LynseError.AlreadyExists
+                || entry.isDrop() && error instanceof LynseError.NotFound;
     }
 }

@@ -10,6 +10,9 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,10 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of {@code cluster.json}. They seed the metadata when the cluster is formed; after that, the metadata is authoritative. Process settings are null if the file does not set them.
+ * The contents of {@code cluster.json}. They seed the metadata when the cluster is formed; after
+ * that, the metadata is authoritative. Process settings are null if the file does not set them.
  *
  * @param databases the databases to create when the cluster is formed
  * @param owners the metadata owners; if empty, they are inferred from the primaries
@@ -43,25 +46,51 @@ public record ClusterConfig(
 
     public static final int DEFAULT_BUCKET_COUNT = 4096;
 
-    /** Used when there is no file. The coordinator then reads an existing cluster from its metadata owners. */
-    public static final ClusterConfig NONE = new ClusterConfig(
-            DEFAULT_BUCKET_COUNT, Durability.DEFAULT, List.of(), List.of(), List.of(), null, null, null, null, null, null, null, null);
+    /**
+     * Used when there is no file. The coordinator then reads an existing cluster from its metadata
+     * owners.
+     */
+    public static final ClusterConfig NONE =
+            new ClusterConfig(
+                    DEFAULT_BUCKET_COUNT,
+                    Durability.DEFAULT,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null);
 
-    /** Each bucket costs two bytes per collection in memory, and one group name per collection in the state file. */
+    /**
+     * Each bucket costs two bytes per collection in memory, and one group name per collection in
+     * the state file.
+     */
     public static final int BUCKET_COUNT_MAX = 1 << 20;
 
-    public record Group(String name, NodeAddress primary, long primaryEpoch, List<Replica> replicas) {
+    public record Group(
+            String name, NodeAddress primary, long primaryEpoch, List<Replica> replicas) {
         public Group {
             replicas = List.copyOf(replicas);
-            if (name.isBlank()) throw new IllegalArgumentException("a shard group name must not be blank");
-            if (primaryEpoch < 1) throw new IllegalArgumentException("primary_epoch must be at least 1: " + primaryEpoch);
+            if (name.isBlank()) {
+                throw new IllegalArgumentException("a shard group name must not be blank");
+            }
+            if (primaryEpoch < 1) {
+                throw new IllegalArgumentException(
+                        "primary_epoch must be at least 1: " + primaryEpoch);
+            }
         }
     }
 
     /**
      * A configured replica.
      *
-     * @param state the requested state; a replica becomes active only when it has caught up with its primary
+     * @param state the requested state; a replica becomes active only when it has caught up with
+     *     its primary
      */
     public record Replica(NodeAddress address, ReplicaState state) {}
 
@@ -70,19 +99,36 @@ public record ClusterConfig(
         databases = List.copyOf(databases);
         owners = List.copyOf(owners);
         if (bucketCount < 1 || bucketCount > BUCKET_COUNT_MAX) {
-            throw new IllegalArgumentException("bucket_count must be at least 1 and at most " + BUCKET_COUNT_MAX + ": " + bucketCount);
+            throw new IllegalArgumentException(
+                    "bucket_count must be at least 1 and at most "
+                            + BUCKET_COUNT_MAX
+                            + ": "
+                            + bucketCount);
         }
         for (Group group : groups) {
             int members = 1 + group.replicas().size();
             if (members < durability.minActiveMembers()) {
-                throw new IllegalArgumentException("min_active_members is " + durability.minActiveMembers() + ", but shard group " + group.name() + " has "
-                        + members + (members == 1 ? " member" : " members") + ": it could never accept a write");
+                throw new IllegalArgumentException(
+                        "min_active_members is "
+                                + durability.minActiveMembers()
+                                + ", but shard group "
+                                + group.name()
+                                + " has "
+                                + members
+                                + (members == 1 ? " member" : " members")
+                                + ": it could never accept a write");
             }
         }
         checkUnique(groups);
         checkOwners(owners);
-        if (Stream.concat(nodes(groups), owners.stream()).map(NodeAddress::secure).distinct().count() > 1) {
-            throw new IllegalArgumentException("some nodes have http:// and some https:// addresses: use TLS on all nodes of a cluster, or on none");
+        if (Stream.concat(nodes(groups), owners.stream())
+                        .map(NodeAddress::secure)
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException(
+                    "some nodes have http:// and some https:// addresses: use TLS on all nodes of a"
+                            + " cluster, or on none");
         }
     }
 
@@ -91,7 +137,10 @@ public record ClusterConfig(
         return groups.isEmpty();
     }
 
-    /** Returns the default metadata owners: the first three primaries, or only the first if there are fewer than three groups. */
+    /**
+     * Returns the default metadata owners: the first three primaries, or only the first if there
+     * are fewer than three groups.
+     */
     public List<NodeAddress> inferredOwners() {
         return groups.stream().limit(groups.size() >= 3 ? 3 : 1).map(Group::primary).toList();
     }
@@ -102,30 +151,60 @@ public record ClusterConfig(
     }
 
     private static Stream<NodeAddress> nodes(List<Group> groups) {
-        return groups.stream().flatMap(group -> Stream.concat(Stream.of(group.primary()), group.replicas().stream().map(Replica::address)));
+        return groups.stream()
+                .flatMap(
+                        group ->
+                                Stream.concat(
+                                        Stream.of(group.primary()),
+                                        group.replicas().stream().map(Replica::address)));
     }
 
     /**
-     * Validates a list of metadata owners. An even number tolerates no more failures than one owner fewer, and is reserved as the sign of an incomplete owner change.
+     * Validates a list of metadata owners. An even number tolerates no more failures than one owner
+     * fewer, and is reserved as the sign of an incomplete owner change.
      *
      * @throws IllegalArgumentException if the number of owners is even, or an owner is listed twice
      */
     public static void checkOwners(List<NodeAddress> owners) {
         int count = owners.size();
         if (count == 2) {
-            throw new IllegalArgumentException("two metadata owners are not supported: a quorum would need both, so losing either one would block all metadata changes;"
-                    + " specify one, or at least three");
+            throw new IllegalArgumentException(
+                    "two metadata owners are not supported: a quorum would need both, so losing"
+                        + " either one would block all metadata changes; specify one, or at least"
+                        + " three");
         }
         if (count > 0 && count % 2 == 0) {
-            throw new IllegalArgumentException(count + " metadata owners are not supported: an even number needs a larger quorum than " + (count - 1) + " but tolerates the same number of failures (" + (count / 2 - 1) + "); specify " + (count - 1) + " or " + (count + 1));
+            throw new IllegalArgumentException(
+                    count
+                            + " metadata owners are not supported: an even number needs a larger"
+                            + " quorum than "
+                            + (count - 1)
+                            + " but tolerates the same number of failures ("
+                            + (count / 2 - 1)
+                            + "); specify "
+                            + (count - 1)
+                            + " or "
+                            + (count + 1));
         }
-        if (new HashSet<>(owners).size() < owners.size()) throw new IllegalArgumentException("a metadata owner is listed twice: " + owners);
+        if (new HashSet<>(owners).size() < owners.size()) {
+            throw new IllegalArgumentException("a metadata owner is listed twice: " + owners);
+        }
     }
 
-    /** Returns the initial metadata. Replicas have no data yet, so they start stale regardless of their configured state. */
+    /**
+     * Returns the initial metadata. Replicas have no data yet, so they start stale regardless of
+     * their configured state.
+     */
     public ClusterImage firstImage(String clusterId) {
-        ClusterImage image = ClusterImage.initial(clusterId, bucketCount, durability, groups.stream().map(ClusterConfig::image).toList());
-        for (String database : new TreeSet<>(databases)) image = image.apply(new MetadataRecord.DatabaseCreated(database));
+        ClusterImage image =
+                ClusterImage.initial(
+                        clusterId,
+                        bucketCount,
+                        durability,
+                        groups.stream().map(ClusterConfig::image).toList());
+        for (String database : new TreeSet<>(databases)) {
+            image = image.apply(new MetadataRecord.DatabaseCreated(database));
+        }
         return image;
     }
 
@@ -136,7 +215,11 @@ public record ClusterConfig(
                 new Epoch(group.primaryEpoch()),
                 1,
                 group.replicas().stream()
-                        .map(replica -> new ReplicaImage(new MemberImage(replica.address().uri(), null), ReplicaState.STALE))
+                        .map(
+                                replica ->
+                                        new ReplicaImage(
+                                                new MemberImage(replica.address().uri(), null),
+                                                ReplicaState.STALE))
                         .toList());
     }
 
@@ -144,15 +227,28 @@ public record ClusterConfig(
         var names = new HashSet<String>();
         Map<NodeAddress, String> roles = new HashMap<>();
         for (Group group : groups) {
-            if (!names.add(group.name())) throw new IllegalArgumentException("two shard groups have the name '" + group.name() + "'");
+            if (!names.add(group.name())) {
+                throw new IllegalArgumentException(
+                        "two shard groups have the name '" + group.name() + "'");
+            }
             claim(roles, group.primary(), "the primary of " + group.name());
-            for (Replica replica : group.replicas()) claim(roles, replica.address(), "a replica of " + group.name());
+            for (Replica replica : group.replicas()) {
+                claim(roles, replica.address(), "a replica of " + group.name());
+            }
         }
     }
 
     private static void claim(Map<NodeAddress, String> roles, NodeAddress address, String role) {
         String other = roles.putIfAbsent(address, role);
-        if (other != null) throw new IllegalArgumentException(address + " is both " + other + " and " + role + ": every member needs a unique address");
+        if (other != null) {
+            throw new IllegalArgumentException(
+                    address
+                            + " is both "
+                            + other
+                            + " and "
+                            + role
+                            + ": every member needs a unique address");
+        }
     }
 
     /** Omits the API keys. */

@@ -6,24 +6,33 @@ import io.lynse.http.text.TextFile;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.Names;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Reads {@code cluster.json}. Every error is a {@link ConfigException} that names the file, the key and the expected format. */
+/**
+ * Reads {@code cluster.json}. Every error is a {@link ConfigException} that names the file, the key
+ * and the expected format.
+ */
 public final class ClusterConfigFile {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private ClusterConfigFile() {}
 
-    /** Reads the file and prints its warnings on standard error, because logging has not started yet. */
+    /**
+     * Reads the file and prints its warnings on standard error, because logging has not started
+     * yet.
+     */
     public static ClusterConfig read(Path path) {
         return read(path, warning -> System.err.println("lynse: warning: " + warning));
     }
@@ -36,8 +45,11 @@ public final class ClusterConfigFile {
             throw new ConfigException("cluster config " + e.getMessage());
         }
         ConfigValue file = parseJson(path, text);
-        // Print warnings before validating, because a misspelled key often explains the error that follows.
-        Stream.concat(ClusterConfigKeys.warnings(file).stream(), JsonKeys.duplicateWarnings(text).stream())
+        // Print warnings before validating, because a misspelled key often explains the error that
+        // follows.
+        Stream.concat(
+                        ClusterConfigKeys.warnings(file).stream(),
+                        JsonKeys.duplicateWarnings(text).stream())
                 .forEach(warning -> warnings.accept("cluster config " + path + ": " + warning));
         return validate(path, file);
     }
@@ -56,9 +68,16 @@ public final class ClusterConfigFile {
             return new ConfigValue("", JSON.readTree(text));
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
-            throw new ConfigException("cluster config " + path + (at == null ? "" : ", line " + at.getLineNr() + ", column " + at.getColumnNr())
-                    + ": not JSON: " + ConfigValue.parserMessage(malformed)
-                    + "; expected an object like {\"shard_groups\": [{\"name\": \"sg0\", \"primary\": \"http://HOST:PORT\"}]}");
+            throw new ConfigException(
+                    "cluster config "
+                            + path
+                            + (at == null
+                                    ? ""
+                                    : ", line " + at.getLineNr() + ", column " + at.getColumnNr())
+                            + ": not JSON: "
+                            + ConfigValue.parserMessage(malformed)
+                            + "; expected an object like {\"shard_groups\": [{\"name\": \"sg0\","
+                            + " \"primary\": \"http://HOST:PORT\"}]}");
         }
     }
 
@@ -72,13 +91,21 @@ public final class ClusterConfigFile {
 
     private static ClusterConfig config(ConfigValue file) {
         file.requireObject();
-        // LynseDB accepts collection definitions here. Reject them instead of silently creating empty collections.
-        if (!file.get("collections").keys().isEmpty()) throw file.get("collections").invalid("collections cannot be declared here: create them through the API");
+        // LynseDB accepts collection definitions here. Reject them instead of silently creating
+        // empty collections.
+        if (!file.get("collections").keys().isEmpty()) {
+            throw file.get("collections")
+                    .invalid("collections cannot be declared here: create them through the API");
+        }
         ConfigValue groups = file.first("shard_groups", "shards");
-        if (groups == null || groups.elements().isEmpty()) throw new IllegalArgumentException("cluster config requires at least one shard group");
+        if (groups == null || groups.elements().isEmpty()) {
+            throw new IllegalArgumentException("cluster config requires at least one shard group");
+        }
         return new ClusterConfig(
                 file.get("bucket_count").integer(ClusterConfig.DEFAULT_BUCKET_COUNT),
-                new Durability(file.get("write_mirror_replicas").bool(true), file.get("min_active_members").integer(1)),
+                new Durability(
+                        file.get("write_mirror_replicas").bool(true),
+                        file.get("min_active_members").integer(1)),
                 groups(groups),
                 file.get("databases").elements().stream().map(name -> database(name)).toList(),
                 owners(file),
@@ -97,26 +124,39 @@ public final class ClusterConfigFile {
         for (ConfigValue entry : list.elements()) {
             entry.requireObject();
             String name = entry.get("name").text();
-            if (name != null && name.isBlank()) throw entry.get("name").invalid("must not be empty");
-            groups.add(new ClusterConfig.Group(
-                    name == null ? "sg" + groups.size() : name,
-                    entry.get("primary").required(NodeAddress.EXPECTED).address(),
-                    entry.get("primary_epoch").integer(1),
-                    entry.get("replicas").elements().stream().map(ClusterConfigFile::replica).toList()));
+            if (name != null && name.isBlank()) {
+                throw entry.get("name").invalid("must not be empty");
+            }
+            groups.add(
+                    new ClusterConfig.Group(
+                            name == null ? "sg" + groups.size() : name,
+                            entry.get("primary").required(NodeAddress.EXPECTED).address(),
+                            entry.get("primary_epoch").integer(1),
+                            entry.get("replicas").elements().stream()
+                                    .map(ClusterConfigFile::replica)
+                                    .toList()));
         }
         return groups;
     }
 
     /** Parses a replica, which is a URI or an object with a URI and a requested state. */
     private static ClusterConfig.Replica replica(ConfigValue entry) {
-        if (!entry.isObject()) return new ClusterConfig.Replica(entry.address(), ReplicaState.ACTIVE);
+        if (!entry.isObject()) {
+            return new ClusterConfig.Replica(entry.address(), ReplicaState.ACTIVE);
+        }
         ConfigValue state = entry.get("state");
         String requested = state.text();
         return new ClusterConfig.Replica(
                 entry.get("uri").required(NodeAddress.EXPECTED).address(),
                 requested == null
                         ? ReplicaState.ACTIVE
-                        : ReplicaState.named(requested).orElseThrow(() -> state.invalid("expected active or stale, got '" + requested + "'")));
+                        : ReplicaState.named(requested)
+                                .orElseThrow(
+                                        () ->
+                                                state.invalid(
+                                                        "expected active or stale, got '"
+                                                                + requested
+                                                                + "'")));
     }
 
     private static List<NodeAddress> owners(ConfigValue file) {
@@ -129,7 +169,9 @@ public final class ClusterConfigFile {
     }
 
     private static List<NodeAddress> addresses(ConfigValue value) {
-        return value.isText() ? List.of(value.address()) : value.elements().stream().map(ConfigValue::address).toList();
+        return value.isText()
+                ? List.of(value.address())
+                : value.elements().stream().map(ConfigValue::address).toList();
     }
 
     private static String database(ConfigValue name) {
@@ -149,7 +191,9 @@ public final class ClusterConfigFile {
     private static @Nullable Duration lease(ConfigValue value) {
         Double seconds = value.number();
         if (seconds == null) return null;
-        if (!(seconds > 0)) throw value.invalid("expected a number of seconds above 0, got " + seconds);
+        if (!(seconds > 0)) {
+            throw value.invalid("expected a number of seconds above 0, got " + seconds);
+        }
         return Duration.ofMillis(Math.round(seconds * 1000));
     }
 

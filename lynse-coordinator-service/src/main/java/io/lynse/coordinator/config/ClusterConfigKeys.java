@@ -1,34 +1,60 @@
 package io.lynse.coordinator.config;
 
 import io.lynse.http.text.Spelling;
+
+import tools.jackson.databind.JsonNode;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 
 /** Finds the keys of {@code cluster.json} that {@link ClusterConfigFile} does not read. */
 final class ClusterConfigKeys {
 
-    private static final Set<String> TOP_LEVEL = Set.of("shard_groups", "shards", "bucket_count",
-            "write_mirror_replicas", "min_active_members", "databases", "collections", "metadata_owners",
-            "metadata_owner", "metadata", "metadata_store", "state_path", "api_key", "shard_api_key", "coordinator_id",
-            "coordinator_uri", "coordinator_lease_secs", "json_limit_mb", "payload_limit_mb");
+    private static final Set<String> TOP_LEVEL =
+            Set.of(
+                    "shard_groups",
+                    "shards",
+                    "bucket_count",
+                    "write_mirror_replicas",
+                    "min_active_members",
+                    "databases",
+                    "collections",
+                    "metadata_owners",
+                    "metadata_owner",
+                    "metadata",
+                    "metadata_store",
+                    "state_path",
+                    "api_key",
+                    "shard_api_key",
+                    "coordinator_id",
+                    "coordinator_uri",
+                    "coordinator_lease_secs",
+                    "json_limit_mb",
+                    "payload_limit_mb");
     private static final Set<String> GROUP = Set.of("name", "primary", "primary_epoch", "replicas");
     private static final Set<String> REPLICA = Set.of("uri", "state");
     private static final Set<String> METADATA = Set.of("owners", "owner");
 
     private ClusterConfigKeys() {}
 
-    /** Returns one warning for each unknown key. Values of the wrong type are skipped: the parser rejects them. */
+    /**
+     * Returns one warning for each unknown key. Values of the wrong type are skipped: the parser
+     * rejects them.
+     */
     static List<String> warnings(ConfigValue file) {
         var warnings = new ArrayList<>(unknown(file, TOP_LEVEL));
         for (String alias : List.of("shard_groups", "shards")) {
             for (ConfigValue group : elements(file.get(alias))) {
                 warnings.addAll(unknown(group, GROUP));
-                for (ConfigValue replica : elements(group.get("replicas"))) warnings.addAll(unknown(replica, REPLICA));
+                for (ConfigValue replica : elements(group.get("replicas"))) {
+                    warnings.addAll(unknown(replica, REPLICA));
+                }
             }
         }
-        for (String alias : List.of("metadata", "metadata_store")) warnings.addAll(unknown(file.get(alias), METADATA));
+        for (String alias : List.of("metadata", "metadata_store")) {
+            warnings.addAll(unknown(file.get(alias), METADATA));
+        }
         return warnings;
     }
 
@@ -41,7 +67,12 @@ final class ClusterConfigKeys {
         if (!object.isObject()) return List.of();
         return object.keys().stream()
                 .filter(key -> !known.contains(key))
-                .map(key -> "unknown key '" + object.get(key).path() + "' is ignored" + hint(key, known))
+                .map(
+                        key ->
+                                "unknown key '"
+                                        + object.get(key).path()
+                                        + "' is ignored"
+                                        + hint(key, known))
                 .toList();
     }
 

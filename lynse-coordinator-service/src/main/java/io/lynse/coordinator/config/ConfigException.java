@@ -1,6 +1,9 @@
 package io.lynse.coordinator.config;
 
-/** A configuration or state problem that prevents startup. The operator sees only the message, so it must name the file, the location and the expected value. */
+/**
+ * A configuration or state problem that prevents startup. The operator sees only the message, so it
+ * must name the file, the location and the expected value.
+ */
 public final class ConfigException extends RuntimeException {
 
     private final String message;

@@ -1,13 +1,20 @@
 package io.lynse.coordinator.config;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** A JSON value with its path in the document, such as {@code shard_groups[1].primary}. A JSON null counts as absent. Accessors reject an invalid value with an {@link IllegalArgumentException} that includes the path. */
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A JSON value with its path in the document, such as {@code shard_groups[1].primary}. A JSON null
+ * counts as absent. Accessors reject an invalid value with an {@link IllegalArgumentException} that
+ * includes the path.
+ */
 public record ConfigValue(String path, @Nullable JsonNode node) {
 
     /** Returns the parser's error message without its source location details. */
@@ -29,10 +36,14 @@ public record ConfigValue(String path, @Nullable JsonNode node) {
 
     /** Returns the member with this name, which may be absent. */
     public ConfigValue get(String key) {
-        return new ConfigValue(path.isEmpty() ? key : path + "." + key, node == null ? null : node.get(key));
+        return new ConfigValue(
+                path.isEmpty() ? key : path + "." + key, node == null ? null : node.get(key));
     }
 
-    /** Returns the member named {@code key} or, failing that, {@code alias}. Returns null if both are absent. */
+    /**
+     * Returns the member named {@code key} or, failing that, {@code alias}. Returns null if both
+     * are absent.
+     */
     public @Nullable ConfigValue first(String key, String alias) {
         ConfigValue found = get(key).isAbsent() ? get(alias) : get(key);
         return found.isAbsent() ? null : found;
@@ -52,7 +63,9 @@ public record ConfigValue(String path, @Nullable JsonNode node) {
         if (node == null || isAbsent()) return List.of();
         if (!node.isArray()) throw invalid("expected a list [...], got " + describe());
         var elements = new ArrayList<ConfigValue>();
-        for (JsonNode element : node) elements.add(new ConfigValue(path + "[" + elements.size() + "]", element));
+        for (JsonNode element : node) {
+            elements.add(new ConfigValue(path + "[" + elements.size() + "]", element));
+        }
         return elements;
     }
 
@@ -76,12 +89,15 @@ public record ConfigValue(String path, @Nullable JsonNode node) {
     }
 
     public int integer(int defaultValue) {
-        return Math.toIntExact(Math.clamp(integer((long) defaultValue), Integer.MIN_VALUE, Integer.MAX_VALUE));
+        return Math.toIntExact(
+                Math.clamp(integer((long) defaultValue), Integer.MIN_VALUE, Integer.MAX_VALUE));
     }
 
     public long integer(long defaultValue) {
         if (node == null || isAbsent()) return defaultValue;
-        if (!node.isIntegralNumber() || !node.canConvertToLong()) throw invalid("expected a whole number, got " + describe());
+        if (!node.isIntegralNumber() || !node.canConvertToLong()) {
+            throw invalid("expected a whole number, got " + describe());
+        }
         return node.longValue();
     }
 

@@ -12,11 +12,14 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the catalog from the cluster metadata, and changes it through {@link CollectionService}. */
+/**
+ * Reads the catalog from the cluster metadata, and changes it through {@link CollectionService}.
+ */
 final class ClusterCatalog implements CatalogOperations {
 
     private final MetadataAuthority authority;
@@ -24,7 +27,11 @@ final class ClusterCatalog implements CatalogOperations {
     private final CollectionService collections;
     private final ReadService reads;
 
-    ClusterCatalog(MetadataAuthority authority, CatalogLookup catalog, CollectionService collections, ReadService reads) {
+    ClusterCatalog(
+            MetadataAuthority authority,
+            CatalogLookup catalog,
+            CollectionService collections,
+            ReadService reads) {
         this.authority = authority;
         this.catalog = catalog;
         this.collections = collections;
@@ -54,7 +61,9 @@ final class ClusterCatalog implements CatalogOperations {
     /** Returns an empty list for an unknown database, as LynseDB's coordinator does. */
     @Override
     public List<CollectionInfo> listCollections(String database) {
-        return authority.image().collectionsOf(database).stream().map(CollectionImage::info).toList();
+        return authority.image().collectionsOf(database).stream()
+                .map(CollectionImage::info)
+                .toList();
     }
 
     @Override
@@ -63,7 +72,8 @@ final class ClusterCatalog implements CatalogOperations {
     }
 
     @Override
-    public CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+    public CollectionInfo openCollection(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         return collections.open(name, spec, dropIfExists, deadline).info();
     }
 
@@ -79,16 +89,25 @@ final class ClusterCatalog implements CatalogOperations {
 
     @Override
     public void updateDescription(CollectionName name, String description, Deadline deadline) {
-        catalog.withCollection(name, collection -> {
-            collections.updateDescription(collection, description, deadline);
-            return true;
-        });
+        catalog.withCollection(
+                name,
+                collection -> {
+                    collections.updateDescription(collection, description, deadline);
+                    return true;
+                });
     }
 
-    /** All integer ids are routed the same way, so the result only shows whether binary responses can represent every id. */
+    /**
+     * All integer ids are routed the same way, so the result only shows whether binary responses
+     * can represent every id.
+     */
     @Override
     public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
-        CollectionStats stats = catalog.withCollection(name, collection -> reads.stats(collection, false, ReadContext.defaults(), deadline));
+        CollectionStats stats =
+                catalog.withCollection(
+                        name,
+                        collection ->
+                                reads.stats(collection, false, ReadContext.defaults(), deadline));
         if (stats.rowsEver() == 0) return new IntegerRouting(true, null);
         return new IntegerRouting(true, stats.holdsTextIds() ? "external" : "internal");
     }

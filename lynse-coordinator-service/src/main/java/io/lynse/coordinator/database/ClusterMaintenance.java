@@ -15,10 +15,13 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Runs index and storage operations on every shard group of a collection. */
 final class ClusterMaintenance implements MaintenanceOperations {
@@ -30,7 +33,11 @@ final class ClusterMaintenance implements MaintenanceOperations {
     private final CollectionService collections;
     private final ReadService reads;
 
-    ClusterMaintenance(MetadataAuthority authority, CatalogLookup catalog, CollectionService collections, ReadService reads) {
+    ClusterMaintenance(
+            MetadataAuthority authority,
+            CatalogLookup catalog,
+            CollectionService collections,
+            ReadService reads) {
         this.authority = authority;
         this.catalog = catalog;
         this.collections = collections;
@@ -38,29 +45,50 @@ final class ClusterMaintenance implements MaintenanceOperations {
     }
 
     @Override
-    public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
-        catalog.withCollection(name, collection -> {
-            // Individual groups may be empty, but the collection as a whole must have rows.
-            if (mode != null && mode.approximate() && reads.stats(collection, false, ReadContext.defaults(), deadline).rows() == 0) {
-                throw new LynseException(new LynseError.EmptyCollection(name.collection()));
-            }
-            collections.setIndex(collection, mode, JSON.writeValueAsString(parameters.byName()), deadline);
-            return true;
-        });
+    public void setIndex(
+            CollectionName name,
+            @Nullable IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    // Individual groups may be empty, but the collection as a whole must have rows.
+                    if (mode != null
+                            && mode.approximate()
+                            && reads.stats(collection, false, ReadContext.defaults(), deadline)
+                                            .rows()
+                                    == 0) {
+                        throw new LynseException(new LynseError.EmptyCollection(name.collection()));
+                    }
+                    collections.setIndex(
+                            collection,
+                            mode,
+                            JSON.writeValueAsString(parameters.byName()),
+                            deadline);
+                    return true;
+                });
     }
 
     @Override
     public long compact(CollectionName name, Deadline deadline) {
-        return catalog.withCollection(name, collection -> collections.compact(collection, deadline));
+        return catalog.withCollection(
+                name, collection -> collections.compact(collection, deadline));
     }
 
-    /** Every acknowledged write is already in an fsynced log, so only a checkpoint requires work. */
+    /**
+     * Every acknowledged write is already in an fsynced log, so only a checkpoint requires work.
+     */
     @Override
     public void persist(CollectionName name, Durability durability, Deadline deadline) {
-        catalog.withCollection(name, collection -> {
-            if (durability == Durability.CHECKPOINT) collections.checkpoint(collection, deadline);
-            return true;
-        });
+        catalog.withCollection(
+                name,
+                collection -> {
+                    if (durability == Durability.CHECKPOINT) {
+                        collections.checkpoint(collection, deadline);
+                    }
+                    return true;
+                });
     }
 
     @Override
@@ -69,11 +97,16 @@ final class ClusterMaintenance implements MaintenanceOperations {
     }
 
     private StoragePath storagePath(CollectionImage collection, Deadline deadline) {
-        List<CollectionStats> stats = reads.statsPerGroup(collection, false, ReadContext.defaults(), deadline);
+        List<CollectionStats> stats =
+                reads.statsPerGroup(collection, false, ReadContext.defaults(), deadline);
         var paths = new ArrayList<GroupPath>();
         for (int i = 0; i < stats.size(); i++) {
             ShardGroupId group = collection.table().groups().get(i);
-            paths.add(new GroupPath(group.value(), authority.image().group(group).primary().uri(), stats.get(i).path()));
+            paths.add(
+                    new GroupPath(
+                            group.value(),
+                            authority.image().group(group).primary().uri(),
+                            stats.get(i).path()));
         }
         return new StoragePath(null, paths);
     }

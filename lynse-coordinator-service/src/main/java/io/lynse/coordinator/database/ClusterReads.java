@@ -12,7 +12,10 @@ import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 
-/** Resolves the collection name and reads through {@link ReadService}. Retries if the collection was replaced. */
+/**
+ * Resolves the collection name and reads through {@link ReadService}. Retries if the collection was
+ * replaced.
+ */
 final class ClusterReads implements ReadOperations {
 
     private final CatalogLookup catalog;
@@ -24,17 +27,37 @@ final class ClusterReads implements ReadOperations {
     }
 
     @Override
-    public Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline) {
-        return catalog.withCollection(name, collection -> reads.read(collection, selection, withVectors, withFields, memory, reading, deadline));
+    public Rows read(
+            CollectionName name,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection ->
+                        reads.read(
+                                collection,
+                                selection,
+                                withVectors,
+                                withFields,
+                                memory,
+                                reading,
+                                deadline));
     }
 
     @Override
     public boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline) {
-        return catalog.withCollection(name, collection -> reads.hasRow(collection, id, reading, deadline));
+        return catalog.withCollection(
+                name, collection -> reads.hasRow(collection, id, reading, deadline));
     }
 
     @Override
-    public CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
-        return catalog.withCollection(name, collection -> reads.stats(collection, withFieldNames, reading, deadline));
+    public CollectionStats stats(
+            CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> reads.stats(collection, withFieldNames, reading, deadline));
     }
 }

@@ -10,7 +10,10 @@ import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
 
-/** Resolves the collection name and searches through {@link SearchService}. Retries if the collection was replaced. */
+/**
+ * Resolves the collection name and searches through {@link SearchService}. Retries if the
+ * collection was replaced.
+ */
 final class ClusterSearch implements SearchOperations {
 
     private final CatalogLookup catalog;
@@ -22,14 +25,36 @@ final class ClusterSearch implements SearchOperations {
     }
 
     @Override
-    public SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
-        var found = catalog.withCollection(name, query.vector().length, collection -> searches.search(collection, query, memory, reading, deadline));
+    public SearchResult search(
+            CollectionName name,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        var found =
+                catalog.withCollection(
+                        name,
+                        query.vector().length,
+                        collection ->
+                                searches.search(collection, query, memory, reading, deadline));
         return new SearchResult(found.results().getFirst(), found.holdsTextIds());
     }
 
     @Override
-    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
-        var found = catalog.withCollection(name, queries.dimension(), collection -> searches.batchSearch(collection, queries, options, memory, reading, deadline));
+    public BatchSearchResult batchSearch(
+            CollectionName name,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        var found =
+                catalog.withCollection(
+                        name,
+                        queries.dimension(),
+                        collection ->
+                                searches.batchSearch(
+                                        collection, queries, options, memory, reading, deadline));
         return new BatchSearchResult(found.results(), found.holdsTextIds());
     }
 }

@@ -12,12 +12,19 @@ import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowBatch;
+
 import org.jspecify.annotations.Nullable;
 
-/** Resolves the collection name and writes through {@link WriteService}. Retries if the collection was replaced. */
+/**
+ * Resolves the collection name and writes through {@link WriteService}. Retries if the collection
+ * was replaced.
+ */
 final class ClusterWrites implements WriteOperations {
 
-    /** Heap bytes per row of a batch, excluding its vector and fields. This covers ids, positions and offsets in the request and in the messages to shard nodes. */
+    /**
+     * Heap bytes per row of a batch, excluding its vector and fields. This covers ids, positions
+     * and offsets in the request and in the messages to shard nodes.
+     */
     private static final long ROW_BYTES = 128;
 
     /** Like {@link #ROW_BYTES}, for a batch that contains text ids. */
@@ -34,23 +41,48 @@ final class ClusterWrites implements WriteOperations {
     }
 
     @Override
-    public Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
-        memory.countHeap(batch.count() * (batch.ids() instanceof Ids.Mixed ? TEXT_ROW_BYTES : ROW_BYTES));
-        return catalog.withCollection(name, batch.vectors().dimension(), collection -> writes.write(
-                collection, batch, key, memory, () -> lowestFreeId(collection, deadline), deadline));
+    public Ids write(
+            CollectionName name,
+            RowBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
+        memory.countHeap(
+                batch.count() * (batch.ids() instanceof Ids.Mixed ? TEXT_ROW_BYTES : ROW_BYTES));
+        return catalog.withCollection(
+                name,
+                batch.vectors().dimension(),
+                collection ->
+                        writes.write(
+                                collection,
+                                batch,
+                                key,
+                                memory,
+                                () -> lowestFreeId(collection, deadline),
+                                deadline));
     }
 
-    /** Returns the highest integer id plus one. Saturates at {@code Long.MAX_VALUE}, after which no ids can be generated. */
+    /**
+     * Returns the highest integer id plus one. Saturates at {@code Long.MAX_VALUE}, after which no
+     * ids can be generated.
+     */
     private long lowestFreeId(CollectionImage collection, Deadline deadline) {
         long highest = reads.stats(collection, false, ReadContext.defaults(), deadline).maxId();
         return highest == Long.MAX_VALUE ? highest : highest + 1;
     }
 
     @Override
-    public void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
-        catalog.withCollection(name, collection -> {
-            writes.setTombstones(collection, ids, deleted, key, deadline);
-            return true;
-        });
+    public void setDeleted(
+            CollectionName name,
+            Ids ids,
+            boolean deleted,
+            @Nullable IdempotencyKey key,
+            Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    writes.setTombstones(collection, ids, deleted, key, deadline);
+                    return true;
+                });
     }
 }

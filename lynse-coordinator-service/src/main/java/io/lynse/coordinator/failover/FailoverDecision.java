@@ -15,11 +15,18 @@ public sealed interface FailoverDecision {
     /**
      * Promote the candidate into a new epoch.
      *
-     * @param keepOldPrimaryInSync whether the old primary stays in the in-sync set, because it is responsive and has every acknowledged write
+     * @param keepOldPrimaryInSync whether the old primary stays in the in-sync set, because it is
+     *     responsive and has every acknowledged write
      * @param committed the candidate's committed LSN
      */
     record Promote(
-            ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen, boolean keepOldPrimaryInSync, PromotionCause cause, Lsn committed)
+            ShardGroupId group,
+            MemberImage candidate,
+            Epoch expected,
+            Epoch seen,
+            boolean keepOldPrimaryInSync,
+            PromotionCause cause,
+            Lsn committed)
             implements FailoverDecision {
 
         /** Returns the metadata command that carries out this promotion. */
@@ -31,7 +38,8 @@ public sealed interface FailoverDecision {
     }
 
     /**
-     * Switch over, because the primary is shutting down or its disk is full. It remains the primary until its successor takes over.
+     * Switch over, because the primary is shutting down or its disk is full. It remains the primary
+     * until its successor takes over.
      *
      * @param next the promotion of the successor
      */
@@ -40,6 +48,8 @@ public sealed interface FailoverDecision {
     /** No member can be promoted safely, so the group stays unavailable. */
     record NoSafeMember(ShardGroupId group, Problem problem) implements FailoverDecision {}
 
-    /** This coordinator cannot reach the primary, but the candidate has not confirmed the failure. */
+    /**
+     * This coordinator cannot reach the primary, but the candidate has not confirmed the failure.
+     */
     record FailureUnconfirmed(ShardGroupId group, Problem problem) implements FailoverDecision {}
 }

@@ -4,6 +4,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,11 +15,14 @@ import java.util.stream.Collectors;
 /**
  * Tracks which members have seen a committed forced promotion.
  *
- * <p>The new primary need not be in the old in-sync set. The members of the old epoch can therefore keep acknowledging writes until they see the new epoch, and those writes are lost too. The response to the operator lists the members that have not confirmed.
+ * <p>The new primary need not be in the old in-sync set. The members of the old epoch can therefore
+ * keep acknowledging writes until they see the new epoch, and those writes are lost too. The
+ * response to the operator lists the members that have not confirmed.
  *
  * @param unconfirmed members that may still acknowledge writes in an earlier epoch
  */
-public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epoch, Set<MemberImage> unconfirmed) {
+public record ForcedPromotion(
+        ShardGroupId group, MemberImage primary, Epoch epoch, Set<MemberImage> unconfirmed) {
 
     public ForcedPromotion {
         unconfirmed = Collections.unmodifiableSet(new LinkedHashSet<>(unconfirmed));
@@ -30,8 +34,10 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
      * @param after the group after the promotion
      */
     public static ForcedPromotion of(ShardGroupImage after) {
-        List<MemberImage> boundMembers = after.members().stream().filter(MemberImage::bound).toList();
-        return new ForcedPromotion(after.id(), after.primary(), after.epoch(), new LinkedHashSet<>(boundMembers));
+        List<MemberImage> boundMembers =
+                after.members().stream().filter(MemberImage::bound).toList();
+        return new ForcedPromotion(
+                after.id(), after.primary(), after.epoch(), new LinkedHashSet<>(boundMembers));
     }
 
     /**
@@ -52,9 +58,21 @@ public record ForcedPromotion(ShardGroupId group, MemberImage primary, Epoch epo
 
     /** Returns a one-line summary for the audit log. */
     public String auditSummary() {
-        String summary = "shard group " + group + ": " + primary + " was force-promoted to epoch " + epoch + "; writes that it lacks are lost";
+        String summary =
+                "shard group "
+                        + group
+                        + ": "
+                        + primary
+                        + " was force-promoted to epoch "
+                        + epoch
+                        + "; writes that it lacks are lost";
         if (isConfirmedByAll()) return summary;
-        var names = unconfirmed.stream().map(MemberImage::toString).collect(Collectors.toCollection(TreeSet::new));
-        return summary + ", as are writes that these members acknowledge before they see the new epoch: " + String.join(", ", names);
+        var names =
+                unconfirmed.stream()
+                        .map(MemberImage::toString)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        return summary
+                + ", as are writes that these members acknowledge before they see the new epoch: "
+                + String.join(", ", names);
     }
 }

@@ -18,6 +18,12 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,15 +35,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * Monitors one shard group. Executes the actions of its {@link GroupMonitorCore} and publishes the resulting status.
+ * Monitors one shard group. Executes the actions of its {@link GroupMonitorCore} and publishes the
+ * resulting status.
  *
- * <p>A single thread runs the state machine and publishes. Probes and proposals run on other threads, and their results return as events.
+ * <p>A single thread runs the state machine and publishes. Probes and proposals run on other
+ * threads, and their results return as events.
  */
 final class GroupMonitor {
 
@@ -46,22 +50,30 @@ final class GroupMonitor {
      *
      * @param probed the probe result, or null if the event is not a completed probe
      */
-    private record QueuedEvent(GroupMonitorCore.Event event, @Nullable CompletedProbe probed, boolean fromPeer) {
+    private record QueuedEvent(
+            GroupMonitorCore.Event event, @Nullable CompletedProbe probed, boolean fromPeer) {
         QueuedEvent(GroupMonitorCore.Event event) {
             this(event, null, false);
         }
     }
 
-    private record CompletedProbe(MemberImage member, ProbeResult result, String clusterId, Epoch epoch) {}
+    private record CompletedProbe(
+            MemberImage member, ProbeResult result, String clusterId, Epoch epoch) {}
 
     private static final Logger log = LoggerFactory.getLogger(GroupMonitor.class);
 
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The inbox size at which messages from other coordinators are dropped. The senders repeat them. */
+    /**
+     * The inbox size at which messages from other coordinators are dropped. The senders repeat
+     * them.
+     */
     private static final int PEER_MESSAGES_MAX = 1000;
 
-    /** The minimum interval between reports to the leader about one node. It matches the leader's fastest probe rate for a suspected node. */
+    /**
+     * The minimum interval between reports to the leader about one node. It matches the leader's
+     * fastest probe rate for a suspected node.
+     */
     private static final long REPORT_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     private final ShardGroupId id;
@@ -70,17 +82,26 @@ final class GroupMonitor {
     private final GroupMonitorCore core;
     private final Duration interval;
     private final Consumer<GroupStatus> statusListener;
-    private final BlockingQueue<QueuedEvent> inbox = new LinkedBlockingQueue<>(); // bounded by one result per outstanding action, plus PEER_MESSAGES_MAX
+    // Bounded by one result per outstanding action, plus PEER_MESSAGES_MAX.
+    private final BlockingQueue<QueuedEvent> inbox = new LinkedBlockingQueue<>();
     private volatile String lastFailure = ""; // the error of the last failed promotion
-    private final Map<String, String> joinRejections = new ConcurrentHashMap<>(); // by address: why the node could not join
-    private final Map<String, Long> lastReportNanos = new HashMap<>(); // by address: time of the last report to the leader
+    // By address: why the node could not join.
+    private final Map<String, String> joinRejections = new ConcurrentHashMap<>();
+    // By address: time of the last report to the leader.
+    private final Map<String, Long> lastReportNanos = new HashMap<>();
 
     /**
      * Creates the monitor.
      *
      * @param statusListener receives the group's status after every event; must not block
      */
-    GroupMonitor(ShardGroupId id, MonitorContext context, ExecutorService threads, GroupMonitorCore core, Duration interval, Consumer<GroupStatus> statusListener) {
+    GroupMonitor(
+            ShardGroupId id,
+            MonitorContext context,
+            ExecutorService threads,
+            GroupMonitorCore core,
+            Duration interval,
+            Consumer<GroupStatus> statusListener) {
         this.id = id;
         this.context = context;
         this.threads = threads;
@@ -89,11 +110,19 @@ final class GroupMonitor {
         this.statusListener = statusListener;
     }
 
-    /** Runs until every member has been probed and the resulting actions are complete. A hung member is probed continuously, so this also returns once all members have a result and the detection time has passed. */
+    /**
+     * Runs until every member has been probed and the resulting actions are complete. A hung member
+     * is probed continuously, so this also returns once all members have a result and the detection
+     * time has passed.
+     */
     void runFirstRound() throws InterruptedException {
         long start = System.nanoTime();
         handle(new QueuedEvent(new GroupMonitorCore.Event.Tick()));
-        while (!core.isIdle(System.nanoTime()) && !(core.hasProbedAll() && System.nanoTime() - start > context.detectionTime().toNanos())) step();
+        while (!core.isIdle(System.nanoTime())
+                && !(core.hasProbedAll()
+                        && System.nanoTime() - start > context.detectionTime().toNanos())) {
+            step();
+        }
     }
 
     /** Processes events until the thread is interrupted or the executor is shut down. */
@@ -106,7 +135,10 @@ final class GroupMonitor {
             } catch (RejectedExecutionException closing) {
                 return;
             } catch (RuntimeException unexpected) {
-                log.atError().addKeyValue("group", id).setCause(unexpected).log("unexpected error in shard group monitor");
+                log.atError()
+                        .addKeyValue("group", id)
+                        .setCause(unexpected)
+                        .log("unexpected error in shard group monitor");
             }
         }
     }
@@ -136,7 +168,8 @@ final class GroupMonitor {
         ClusterImage image = context.authority().image();
         ShardGroupImage group = image.group(id);
         Optional<LeaseEpoch> lease = context.leadership().heldLease();
-        if (queued.event() instanceof GroupMonitorCore.Event.Suspected(String uri) && group.members().stream().anyMatch(member -> member.uri().equals(uri))) {
+        if (queued.event() instanceof GroupMonitorCore.Event.Suspected(String uri)
+                && group.members().stream().anyMatch(member -> member.uri().equals(uri))) {
             context.alarms().clearNodeAlarm(uri);
             if (!queued.fromPeer() && lease.isEmpty()) reportToLeader(uri);
         }
@@ -155,18 +188,47 @@ final class GroupMonitor {
     /**
      * Executes one action.
      *
-     * @param lease the lease epoch of the decision; the metadata rejects a command from an older lease epoch, however late it arrives
+     * @param lease the lease epoch of the decision; the metadata rejects a command from an older
+     *     lease epoch, however late it arrives
      */
-    private void execute(GroupMonitorCore.Action action, ClusterImage image, ShardGroupImage group, Optional<LeaseEpoch> lease) {
+    private void execute(
+            GroupMonitorCore.Action action,
+            ClusterImage image,
+            ShardGroupImage group,
+            Optional<LeaseEpoch> lease) {
         switch (action) {
-            case GroupMonitorCore.Action.Probe(MemberImage member) -> threads.execute(() -> probe(member, image, group));
-            case GroupMonitorCore.Action.Bind(String uri, NodeId node) -> threads.execute(() -> bind(uri, node, lease.orElseThrow()));
-            case GroupMonitorCore.Action.ProposePromotion(var promotion) -> threads.execute(() -> promote(promotion, lease.orElseThrow()));
-            case GroupMonitorCore.Action.SwitchOver(var next) -> threads.execute(() -> switchOver(next, group, lease.orElseThrow()));
-            case GroupMonitorCore.Action.RequestPeerProbes(var uris) -> context.peers().broadcast(monitorEvent(new GroupMonitorCore.Event.ProbeRequested(context.coordinatorUri(), uris)));
-            case GroupMonitorCore.Action.ReportNewNode(String uri, NodeId node) -> context.peers().sendToLeader(monitorEvent(new GroupMonitorCore.Event.NodeSeenByPeer(uri, node)));
-            case GroupMonitorCore.Action.ReportReachable(String to, String uri) -> context.peers().sendTo(to, monitorEvent(new GroupMonitorCore.Event.ReachedByPeer(uri)));
-            case GroupMonitorCore.Action.StepDown(String uri) -> context.leadership().stepDown("another coordinator can reach " + uri + " of shard group " + id + ", but this one cannot");
+            case GroupMonitorCore.Action.Probe(MemberImage member) ->
+                    threads.execute(() -> probe(member, image, group));
+            case GroupMonitorCore.Action.Bind(String uri, NodeId node) ->
+                    threads.execute(() -> bind(uri, node, lease.orElseThrow()));
+            case GroupMonitorCore.Action.ProposePromotion(var promotion) ->
+                    threads.execute(() -> promote(promotion, lease.orElseThrow()));
+            case GroupMonitorCore.Action.SwitchOver(var next) ->
+                    threads.execute(() -> switchOver(next, group, lease.orElseThrow()));
+            case GroupMonitorCore.Action.RequestPeerProbes(var uris) ->
+                    context.peers()
+                            .broadcast(
+                                    monitorEvent(
+                                            new GroupMonitorCore.Event.ProbeRequested(
+                                                    context.coordinatorUri(), uris)));
+            case GroupMonitorCore.Action.ReportNewNode(String uri, NodeId node) ->
+                    context.peers()
+                            .sendToLeader(
+                                    monitorEvent(
+                                            new GroupMonitorCore.Event.NodeSeenByPeer(uri, node)));
+            case GroupMonitorCore.Action.ReportReachable(String to, String uri) ->
+                    context.peers()
+                            .sendTo(
+                                    to,
+                                    monitorEvent(new GroupMonitorCore.Event.ReachedByPeer(uri)));
+            case GroupMonitorCore.Action.StepDown(String uri) ->
+                    context.leadership()
+                            .stepDown(
+                                    "another coordinator can reach "
+                                            + uri
+                                            + " of shard group "
+                                            + id
+                                            + ", but this one cannot");
         }
     }
 
@@ -186,35 +248,71 @@ final class GroupMonitor {
     private void probe(MemberImage member, ClusterImage image, ShardGroupImage group) {
         ProbeResult result;
         try {
-            result = context.probe().probe(member.uri(), new GroupAssignment(image, group, context.coordinatorUri(), context.authority().owners()), interval);
+            result =
+                    context.probe()
+                            .probe(
+                                    member.uri(),
+                                    new GroupAssignment(
+                                            image,
+                                            group,
+                                            context.coordinatorUri(),
+                                            context.authority().owners()),
+                                    interval);
         } catch (RuntimeException unexpected) {
-            log.atError().addKeyValue("node", member.uri()).setCause(unexpected).log("unexpected error in health probe");
+            log.atError()
+                    .addKeyValue("node", member.uri())
+                    .setCause(unexpected)
+                    .log("unexpected error in health probe");
             result = new ProbeResult.Unresponsive("the probe failed: " + unexpected);
         }
         var probed = new CompletedProbe(member, result, image.clusterId(), group.epoch());
-        inbox.add(new QueuedEvent(new GroupMonitorCore.Event.Probed(member.uri(), toObservation(probed)), probed, false));
+        inbox.add(
+                new QueuedEvent(
+                        new GroupMonitorCore.Event.Probed(member.uri(), toObservation(probed)),
+                        probed,
+                        false));
     }
 
     private Observation toObservation(CompletedProbe probed) {
         return switch (probed.result()) {
             case ProbeResult.Unresponsive(String reason) -> new Observation.Unresponsive(reason);
-            case ProbeResult.ConnectionRefused(String reason) -> new Observation.ConnectionRefused(reason);
+            case ProbeResult.ConnectionRefused(String reason) ->
+                    new Observation.ConnectionRefused(reason);
             case ProbeResult.HttpOnly(String reason) -> new Observation.Unusable(reason);
             case ProbeResult.Rejected(_, String reason) -> new Observation.Unusable(reason);
             case ProbeResult.Responded(NodeReport report, _) -> {
-                NodeStatus status = NodeStatus.of(probed.member(), probed.result(), false, probed.clusterId(), id, probed.epoch());
+                NodeStatus status =
+                        NodeStatus.of(
+                                probed.member(),
+                                probed.result(),
+                                false,
+                                probed.clusterId(),
+                                id,
+                                probed.epoch());
                 if (status.isDisplaced()) yield new Observation.Unresponsive(status.reason());
-                if (!status.isHealthy() && !status.isAnotherNode() && !status.isInOtherGroup()) yield new Observation.Unusable(status.reason());
+                if (!status.isHealthy() && !status.isAnotherNode() && !status.isInOtherGroup()) {
+                    yield new Observation.Unusable(status.reason());
+                }
                 if (status.isHealthy()) context.clock().observe(report.largestStamp());
-                yield new Observation.Reported(report.nodeId(), CandidateReport.of(report, probed.epoch(), context.detectionTime()), !status.isInOtherGroup());
+                yield new Observation.Reported(
+                        report.nodeId(),
+                        CandidateReport.of(report, probed.epoch(), context.detectionTime()),
+                        !status.isInOtherGroup());
             }
         };
     }
 
     private void bind(String uri, NodeId node, LeaseEpoch lease) {
         try {
-            context.authority().propose(new Command.UnderLease(lease, new Command.BindNode(id, uri, node)), Deadline.after(PROPOSAL_TIMEOUT));
-            log.atInfo().addKeyValue("group", id).addKeyValue("node", uri).addKeyValue("node_id", node).log("node joined");
+            context.authority()
+                    .propose(
+                            new Command.UnderLease(lease, new Command.BindNode(id, uri, node)),
+                            Deadline.after(PROPOSAL_TIMEOUT));
+            log.atInfo()
+                    .addKeyValue("group", id)
+                    .addKeyValue("node", uri)
+                    .addKeyValue("node_id", node)
+                    .log("node joined");
             joinRejections.remove(uri);
         } catch (LynseException failure) {
             joinRejections.put(uri, failure.error().message());
@@ -225,21 +323,31 @@ final class GroupMonitor {
 
     private void promote(FailoverDecision.Promote promote, LeaseEpoch lease) {
         try {
-            ClusterImage after = context.authority().propose(new Command.UnderLease(lease, promote.command()), Deadline.after(PROPOSAL_TIMEOUT)).image();
+            ClusterImage after =
+                    context.authority()
+                            .propose(
+                                    new Command.UnderLease(lease, promote.command()),
+                                    Deadline.after(PROPOSAL_TIMEOUT))
+                            .image();
             lastFailure = "";
             context.promotions().recordPromotion(after.group(id), promote.cause());
         } catch (LynseException failure) {
-            lastFailure = "promotion of " + promote.candidate() + " failed: " + failure.error().message();
+            lastFailure =
+                    "promotion of " + promote.candidate() + " failed: " + failure.error().message();
         } finally {
             inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
         }
     }
 
-    private void switchOver(FailoverDecision.Promote next, ShardGroupImage group, LeaseEpoch lease) {
+    private void switchOver(
+            FailoverDecision.Promote next, ShardGroupImage group, LeaseEpoch lease) {
         try {
             context.switchover().run(group, next, lease, Deadline.after(PROPOSAL_TIMEOUT));
         } catch (LynseException failure) {
-            log.atWarn().addKeyValue("group", id).addKeyValue("reason", failure.error().message()).log("handover failed for a primary that is shutting down or has a full disk");
+            log.atWarn()
+                    .addKeyValue("group", id)
+                    .addKeyValue("reason", failure.error().message())
+                    .log("handover failed for a primary that is shutting down or has a full disk");
         } finally {
             inbox.add(new QueuedEvent(new GroupMonitorCore.Event.ProposalCompleted()));
         }
@@ -247,20 +355,44 @@ final class GroupMonitor {
 
     private NodeStatus status(CompletedProbe probed) {
         String uri = probed.member().uri();
-        NodeStatus status = NodeStatus.of(probed.member(), probed.result(), core.isUnhealthy(uri), probed.clusterId(), id, probed.epoch());
+        NodeStatus status =
+                NodeStatus.of(
+                        probed.member(),
+                        probed.result(),
+                        core.isUnhealthy(uri),
+                        probed.clusterId(),
+                        id,
+                        probed.epoch());
         String rejection = joinRejections.get(uri);
-        boolean wouldJoin = status.isAnotherNode() || status.isHealthy() && !probed.member().bound();
+        boolean wouldJoin =
+                status.isAnotherNode() || status.isHealthy() && !probed.member().bound();
         return rejection != null && wouldJoin ? status.asCopiedNode(rejection) : status;
     }
 
     private GroupStatus status(ShardGroupImage group, boolean isLeader) {
         return switch (core.decision()) {
-            case FailoverDecision.Keep _, FailoverDecision.HandOver _ -> new GroupStatus(id, group.epoch(), null);
-            case FailoverDecision.NoSafeMember(_, Problem problem) -> new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
-            case FailoverDecision.FailureUnconfirmed(_, Problem problem) -> new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
+            case FailoverDecision.Keep _, FailoverDecision.HandOver _ ->
+                    new GroupStatus(id, group.epoch(), null);
+            case FailoverDecision.NoSafeMember(_, Problem problem) ->
+                    new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
+            case FailoverDecision.FailureUnconfirmed(_, Problem problem) ->
+                    new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
             case FailoverDecision.Promote promote ->
-                new GroupStatus(id, group.epoch(), new Problem(ProblemCode.PROMOTION_PENDING, promotionReason(promote.candidate(), isLeader)));
-            case null -> new GroupStatus(id, group.epoch(), withPrimaryStatus(group, new Problem(ProblemCode.NOT_PROBED, group.primary() + " has not responded yet")));
+                    new GroupStatus(
+                            id,
+                            group.epoch(),
+                            new Problem(
+                                    ProblemCode.PROMOTION_PENDING,
+                                    promotionReason(promote.candidate(), isLeader)));
+            case null ->
+                    new GroupStatus(
+                            id,
+                            group.epoch(),
+                            withPrimaryStatus(
+                                    group,
+                                    new Problem(
+                                            ProblemCode.NOT_PROBED,
+                                            group.primary() + " has not responded yet")));
         };
     }
 
@@ -272,10 +404,19 @@ final class GroupMonitor {
     /** Appends the result of the primary's last probe to a reason. */
     private Problem withPrimaryStatus(ShardGroupImage group, Problem problem) {
         String reason = problem.message();
-        String message = context.health().node(group.primary().uri())
-                .filter(status -> !status.isHealthy() && !status.reason().isEmpty())
-                .map(status -> reason + " (" + status.state() + ": " + status.reason() + ")")
-                .orElse(reason);
+        String message =
+                context.health()
+                        .node(group.primary().uri())
+                        .filter(status -> !status.isHealthy() && !status.reason().isEmpty())
+                        .map(
+                                status ->
+                                        reason
+                                                + " ("
+                                                + status.state()
+                                                + ": "
+                                                + status.reason()
+                                                + ")")
+                        .orElse(reason);
         return new Problem(problem.code(), message);
     }
 
@@ -283,7 +424,11 @@ final class GroupMonitor {
         NodeStatus previous = context.health().node(status.member().uri()).orElse(null);
         NodeState before = previous == null ? NodeState.UNKNOWN : previous.state();
         context.health().put(status);
-        if (status.transport() != null && !status.fallbackReason().isEmpty() == (previous == null || previous.fallbackReason().isEmpty())) logTransportChange(status);
+        if (status.transport() != null
+                && !status.fallbackReason().isEmpty()
+                        == (previous == null || previous.fallbackReason().isEmpty())) {
+            logTransportChange(status);
+        }
         if (before == status.state()) return;
         log.atLevel(status.isHealthy() ? Level.INFO : Level.WARN)
                 .addKeyValue("node", status.member().uri())
@@ -302,13 +447,17 @@ final class GroupMonitor {
     }
 
     private void publish(GroupStatus status) {
-        boolean before = context.health().group(status.group()).map(GroupStatus::hasPrimary).orElse(false);
+        boolean before =
+                context.health().group(status.group()).map(GroupStatus::hasPrimary).orElse(false);
         context.health().put(status);
         if (before == status.hasPrimary()) return;
         log.atLevel(status.hasPrimary() ? Level.INFO : Level.WARN)
                 .addKeyValue("group", status.group())
                 .addKeyValue("epoch", status.epoch())
                 .addKeyValue("reason", status.reason())
-                .log(status.hasPrimary() ? "primary is serving" : "shard group has no working primary");
+                .log(
+                        status.hasPrimary()
+                                ? "primary is serving"
+                                : "shard group has no working primary");
     }
 }

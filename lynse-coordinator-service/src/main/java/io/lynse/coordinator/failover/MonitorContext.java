@@ -6,13 +6,15 @@ import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.model.HybridClock;
+
 import java.time.Duration;
 
 /**
  * The dependencies that all group monitors share.
  *
  * @param coordinatorUri the address at which nodes and other coordinators reach this one
- * @param detectionTime the time after which an unresponsive node is unhealthy, and a replica has lost its primary
+ * @param detectionTime the time after which an unresponsive node is unhealthy, and a replica has
+ *     lost its primary
  */
 public record MonitorContext(
         MetadataAuthority authority,

@@ -7,6 +7,11 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -18,20 +23,27 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs one monitor per shard group, each on its own thread, so that a hung node cannot delay another group's failover. Also reconciles a group's catalog in the background when the group gets a working primary or its catalog is suspected. */
+/**
+ * Runs one monitor per shard group, each on its own thread, so that a hung node cannot delay
+ * another group's failover. Also reconciles a group's catalog in the background when the group gets
+ * a working primary or its catalog is suspected.
+ */
 public final class MonitorScheduler implements AutoCloseable {
 
     /** The epoch and time of a group's last reconciliation attempt. */
     private record Attempt(Epoch epoch, long nanos) {}
 
-    /** Reconciliation also runs periodically. An abandoned schema change can reach a group after its last reconciliation, and no request would report that. */
+    /**
+     * Reconciliation also runs periodically. An abandoned schema change can reach a group after its
+     * last reconciliation, and no request would report that.
+     */
     private static final Duration RECONCILE_INTERVAL = Duration.ofMinutes(1);
 
-    /** The delay after a failed reconciliation, because the failure can persist for days. It is shorter than the time for which a write waits for a missing collection. */
+    /**
+     * The delay after a failed reconciliation, because the failure can persist for days. It is
+     * shorter than the time for which a write waits for a missing collection.
+     */
     private static final Duration RECONCILE_BACKOFF = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(MonitorScheduler.class);
@@ -50,29 +62,46 @@ public final class MonitorScheduler implements AutoCloseable {
     /**
      * Creates the scheduler.
      *
-     * @param reconciler reconciles the catalog of a group that has a working primary; throws on failure
+     * @param reconciler reconciles the catalog of a group that has a working primary; throws on
+     *     failure
      */
-    public MonitorScheduler(MonitorContext context, CircuitBreakerRegistry breakers, Consumer<ShardGroupId> reconciler, GroupMonitorCore.Settings settings) {
+    public MonitorScheduler(
+            MonitorContext context,
+            CircuitBreakerRegistry breakers,
+            Consumer<ShardGroupId> reconciler,
+            GroupMonitorCore.Settings settings) {
         this.context = context;
         this.alarms = context.alarms();
         this.reconciler = reconciler;
         this.breakers = breakers;
         this.settings = settings;
-        for (ShardGroupId group : context.authority().image().groups().keySet()) monitors.put(group, newMonitor(group));
+        for (ShardGroupId group : context.authority().image().groups().keySet()) {
+            monitors.put(group, newMonitor(group));
+        }
     }
 
     private GroupMonitor newMonitor(ShardGroupId group) {
-        return new GroupMonitor(group, context, threads, new GroupMonitorCore(settings, breakers), settings.interval(), this::onGroupStatus);
+        return new GroupMonitor(
+                group,
+                context,
+                threads,
+                new GroupMonitorCore(settings, breakers),
+                settings.interval(),
+                this::onGroupStatus);
     }
 
-    /** Probes every group once, then starts the monitors. The first round advances the hybrid clock past the stamps stored on all responsive nodes before any request is served. */
+    /**
+     * Probes every group once, then starts the monitors. The first round advances the hybrid clock
+     * past the stamps stored on all responsive nodes before any request is served.
+     */
     public void start() {
         var firstRounds = new ArrayList<Callable<Void>>();
         for (GroupMonitor monitor : monitors.values()) {
-            firstRounds.add(() -> {
-                monitor.runFirstRound();
-                return null;
-            });
+            firstRounds.add(
+                    () -> {
+                        monitor.runFirstRound();
+                        return null;
+                    });
         }
         try {
             for (Future<Void> round : threads.invokeAll(firstRounds)) round.get();
@@ -82,23 +111,26 @@ public final class MonitorScheduler implements AutoCloseable {
         } catch (ExecutionException failed) {
             log.atError().setCause(failed.getCause()).log("initial probe of a shard group failed");
         }
-        alarms.setListener(new PendingAlarms.Listener() {
-            @Override
-            public void onNodeSuspected(String uri) {
-                monitors.values().forEach(monitor -> monitor.suspect(uri));
-            }
+        alarms.setListener(
+                new PendingAlarms.Listener() {
+                    @Override
+                    public void onNodeSuspected(String uri) {
+                        monitors.values().forEach(monitor -> monitor.suspect(uri));
+                    }
 
-            @Override
-            public void onCatalogSuspected(ShardGroupId group) {
-                GroupMonitor monitor = monitors.get(group);
-                if (monitor != null) monitor.wakeUp();
-            }
-        });
-        context.leadership().addListener(() -> {
-            reconciled.clear(); // another leader may have changed the groups since
-            failures.clear();
-            monitors.values().forEach(GroupMonitor::wakeUp);
-        });
+                    @Override
+                    public void onCatalogSuspected(ShardGroupId group) {
+                        GroupMonitor monitor = monitors.get(group);
+                        if (monitor != null) monitor.wakeUp();
+                    }
+                });
+        context.leadership()
+                .addListener(
+                        () -> {
+                            reconciled.clear(); // another leader may have changed the groups since
+                            failures.clear();
+                            monitors.values().forEach(GroupMonitor::wakeUp);
+                        });
         for (GroupMonitor monitor : monitors.values()) threads.execute(monitor::run);
         threads.execute(this::monitorNewGroups);
     }
@@ -122,21 +154,28 @@ public final class MonitorScheduler implements AutoCloseable {
         GroupMonitor monitor = monitors.get(message.group());
         if (monitor == null) return;
         switch (message) {
-            case CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event event) -> monitor.onPeerEvent(event);
-            case CoordinatorPeers.Message.CatalogSuspected(ShardGroupId group) -> alarms.reportCatalog(group);
+            case CoordinatorPeers.Message.MonitorEvent(_, GroupMonitorCore.Event event) ->
+                    monitor.onPeerEvent(event);
+            case CoordinatorPeers.Message.CatalogSuspected(ShardGroupId group) ->
+                    alarms.reportCatalog(group);
         }
     }
 
     private void onGroupStatus(GroupStatus status) {
         ShardGroupId group = status.group();
         if (context.leadership().heldLease().isEmpty()) {
-            if (alarms.takeCatalogAlarm(group)) context.peers().sendToLeader(new CoordinatorPeers.Message.CatalogSuspected(group));
+            if (alarms.takeCatalogAlarm(group)) {
+                context.peers().sendToLeader(new CoordinatorPeers.Message.CatalogSuspected(group));
+            }
             return;
         }
         if (!status.hasPrimary()) return;
-        if (!reconciling.add(group)) return; // an alarm stays set until the running attempt and any backoff have ended
+        // An alarm stays set until the running attempt and any backoff have ended.
+        if (!reconciling.add(group)) return;
         boolean justFailed = isRecent(failures.get(group), status.epoch(), RECONCILE_BACKOFF);
-        if (justFailed || !alarms.takeCatalogAlarm(group) && isRecent(reconciled.get(group), status.epoch(), RECONCILE_INTERVAL)) {
+        if (justFailed
+                || !alarms.takeCatalogAlarm(group)
+                        && isRecent(reconciled.get(group), status.epoch(), RECONCILE_INTERVAL)) {
             reconciling.remove(group);
             return;
         }
@@ -144,7 +183,9 @@ public final class MonitorScheduler implements AutoCloseable {
     }
 
     private static boolean isRecent(@Nullable Attempt last, Epoch epoch, Duration within) {
-        return last != null && last.epoch().equals(epoch) && System.nanoTime() - last.nanos() < within.toNanos();
+        return last != null
+                && last.epoch().equals(epoch)
+                && System.nanoTime() - last.nanos() < within.toNanos();
     }
 
     private void reconcile(ShardGroupId group, Epoch epoch) {
@@ -155,7 +196,10 @@ public final class MonitorScheduler implements AutoCloseable {
         } catch (RuntimeException failed) {
             reconciled.remove(group);
             failures.put(group, new Attempt(epoch, System.nanoTime()));
-            log.atWarn().addKeyValue("group", group).addKeyValue("reason", failed.getMessage()).log("catalog reconciliation failed; will retry");
+            log.atWarn()
+                    .addKeyValue("group", group)
+                    .addKeyValue("reason", failed.getMessage())
+                    .log("catalog reconciliation failed; will retry");
         } finally {
             reconciling.remove(group);
         }

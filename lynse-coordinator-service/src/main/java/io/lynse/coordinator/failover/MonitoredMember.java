@@ -2,11 +2,13 @@ package io.lynse.coordinator.failover;
 
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.metadata.LeaseEpoch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The probe schedule and results of one member address. Owned by one {@link GroupMonitorCore}. */
 final class MonitoredMember {
@@ -17,7 +19,8 @@ final class MonitoredMember {
     private @Nullable LeaseEpoch healthyLeaseEpoch; // the lease epoch of the last report
     private boolean probing;
     private boolean outdated; // the running probe carries an earlier epoch
-    private final Map<String, Long> requesters = new LinkedHashMap<>(); // coordinators that requested a probe, with the request time
+    // Coordinators that requested a probe, with the request time.
+    private final Map<String, Long> requesters = new LinkedHashMap<>();
     private long sentAt;
     private long dueAt;
 
@@ -32,7 +35,10 @@ final class MonitoredMember {
         return last;
     }
 
-    /** Returns the last report in this epoch. It remains valid across failed probes until the breaker opens. */
+    /**
+     * Returns the last report in this epoch. It remains valid across failed probes until the
+     * breaker opens.
+     */
     Observation.@Nullable Reported lastReport() {
         return lastReport;
     }
@@ -84,9 +90,18 @@ final class MonitoredMember {
         expedite(now, 0);
     }
 
-    /** Removes and returns the coordinators whose request preceded the probe that just completed. Later requests need a newer probe. */
+    /**
+     * Removes and returns the coordinators whose request preceded the probe that just completed.
+     * Later requests need a newer probe.
+     */
     List<String> takeRequesters() {
-        List<String> satisfied = requesters.keySet().stream().filter(requester -> sentAt - Objects.requireNonNull(requesters.get(requester)) >= 0).toList();
+        List<String> satisfied =
+                requesters.keySet().stream()
+                        .filter(
+                                requester ->
+                                        sentAt - Objects.requireNonNull(requesters.get(requester))
+                                                >= 0)
+                        .toList();
         satisfied.forEach(requesters::remove);
         return satisfied;
     }

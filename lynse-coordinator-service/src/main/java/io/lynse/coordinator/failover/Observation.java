@@ -13,7 +13,10 @@ public sealed interface Observation {
      */
     record Reported(NodeId node, CandidateReport report, boolean mayJoin) implements Observation {}
 
-    /** A node responds but cannot be used, for example because of a wrong API key, an incompatible version or a closed gRPC port. This never triggers a failover. */
+    /**
+     * A node responds but cannot be used, for example because of a wrong API key, an incompatible
+     * version or a closed gRPC port. This never triggers a failover.
+     */
     record Unusable(String reason) implements Observation {}
 
     /** The host is reachable, but no process listens on either of the node's ports. */

@@ -2,7 +2,10 @@ package io.lynse.coordinator.failover;
 
 import java.util.Locale;
 
-/** The reason why a shard group got a new epoch. See docs/operations/monitor.md for the related alerts. */
+/**
+ * The reason why a shard group got a new epoch. See docs/operations/monitor.md for the related
+ * alerts.
+ */
 public enum PromotionCause {
     /** Both this coordinator and the candidate lost contact with the old primary. */
     SILENT,

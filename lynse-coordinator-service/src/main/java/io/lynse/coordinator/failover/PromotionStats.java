@@ -2,10 +2,12 @@ package io.lynse.coordinator.failover;
 
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Logs and counts the promotions that this coordinator performed. */
 public final class PromotionStats {

@@ -8,11 +8,15 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The latest probe results for each member address and each shard group. Only the group monitors write to it; any thread may read it. */
+/**
+ * The latest probe results for each member address and each shard group. Only the group monitors
+ * write to it; any thread may read it.
+ */
 public final class ClusterHealth {
 
     private final Map<String, NodeStatus> nodes = new ConcurrentHashMap<>();
@@ -25,18 +29,24 @@ public final class ClusterHealth {
     }
 
     /**
-     * Updates the group's committed LSN and replication lag from a member's report, regardless of the report's epoch.
+     * Updates the group's committed LSN and replication lag from a member's report, regardless of
+     * the report's epoch.
      *
      * @param nanos the monotonic time of the report
      */
     public void recordReport(ShardGroupImage group, NodeStatus status, long nanos) {
         NodeReport report = status.report();
         if (report == null || !status.isHealthy()) return;
-        committed.merge(group.id(), report.committedLsn(), (known, reported) -> reported.compareTo(known) > 0 ? reported : known);
+        committed.merge(
+                group.id(),
+                report.committedLsn(),
+                (known, reported) -> reported.compareTo(known) > 0 ? reported : known);
         ReplicationLag lag = lags.computeIfAbsent(group.id(), _ -> new ReplicationLag());
         lag.retainMembers(group.members());
         lag.recordMember(status.member(), report.lastLsn());
-        if (report.canServeAsPrimary() && status.member().equals(group.primary())) lag.recordPrimary(report.lastLsn(), nanos);
+        if (report.canServeAsPrimary() && status.member().equals(group.primary())) {
+            lag.recordPrimary(report.lastLsn(), nanos);
+        }
     }
 
     public void put(GroupStatus status) {
@@ -48,38 +58,70 @@ public final class ClusterHealth {
         return Optional.ofNullable(nodes.get(uri));
     }
 
-    /** Returns the highest committed LSN that any member has reported, or {@link Lsn#NONE} if none has reported. */
+    /**
+     * Returns the highest committed LSN that any member has reported, or {@link Lsn#NONE} if none
+     * has reported.
+     */
     Lsn committed(ShardGroupId group) {
         return committed.getOrDefault(group, Lsn.NONE);
     }
 
-    /** Returns a member's current replication lag, or empty until both it and its primary have reported. */
+    /**
+     * Returns a member's current replication lag, or empty until both it and its primary have
+     * reported.
+     */
     public Optional<MemberLag> replicationLag(ShardGroupId group, MemberImage member) {
-        return Optional.ofNullable(lags.get(group)).flatMap(lag -> lag.lagOf(member, System.nanoTime()));
-    }
-
-    /** Returns the primary's latest comparison of its members' checksums, or empty if the group has no working primary. */
-    public Optional<ChecksumStatus> checksumStatus(ShardGroupImage group) {
-        return node(group.primary().uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report).map(NodeReport::checksums);
-    }
-
-    /** Returns whether the member's rows differ from its primary's, with no majority to show which are correct. */
-    public boolean hasChecksumMismatch(ShardGroupImage group, String uri) {
-        return checksumStatus(group).filter(checksums -> checksums.differingMembers().contains(uri)).isPresent();
+        return Optional.ofNullable(lags.get(group))
+                .flatMap(lag -> lag.lagOf(member, System.nanoTime()));
     }
 
     /**
-     * Checks whether the metadata is older than the data in the shard groups, which is the case if a member reports a collection id that the metadata has not allocated. Such metadata would reuse the id, and a new collection would expose the old one's rows.
+     * Returns the primary's latest comparison of its members' checksums, or empty if the group has
+     * no working primary.
+     */
+    public Optional<ChecksumStatus> checksumStatus(ShardGroupImage group) {
+        return node(group.primary().uri())
+                .filter(NodeStatus::isHealthy)
+                .map(NodeStatus::report)
+                .map(NodeReport::checksums);
+    }
+
+    /**
+     * Returns whether the member's rows differ from its primary's, with no majority to show which
+     * are correct.
+     */
+    public boolean hasChecksumMismatch(ShardGroupImage group, String uri) {
+        return checksumStatus(group)
+                .filter(checksums -> checksums.differingMembers().contains(uri))
+                .isPresent();
+    }
+
+    /**
+     * Checks whether the metadata is older than the data in the shard groups, which is the case if
+     * a member reports a collection id that the metadata has not allocated. Such metadata would
+     * reuse the id, and a new collection would expose the old one's rows.
      *
      * @return a description of the problem, or empty if no report shows one
      */
     public Optional<String> outdatedMetadataReason(ClusterImage image) {
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
-                long largestId = node(member.uri()).filter(NodeStatus::isHealthy).map(NodeStatus::report)
-                        .filter(report -> report.clusterId().equals(image.clusterId())) // ignore nodes that are not part of this cluster
-                        .map(NodeReport::largestCollectionId).orElse(0L);
-                if (largestId >= image.nextCollectionId()) return Optional.of(member.uri() + " has collection " + largestId + ", which is unknown to the cluster metadata: " + MetadataRecovery.ROLLBACK_ADVICE);
+                long largestId =
+                        node(member.uri())
+                                .filter(NodeStatus::isHealthy)
+                                .map(NodeStatus::report)
+                                // Ignore nodes that are not part of this cluster.
+                                .filter(report -> report.clusterId().equals(image.clusterId()))
+                                .map(NodeReport::largestCollectionId)
+                                .orElse(0L);
+                if (largestId >= image.nextCollectionId()) {
+                    return Optional.of(
+                            member.uri()
+                                    + " has collection "
+                                    + largestId
+                                    + ", which is unknown to the cluster metadata: "
+                                    + MetadataRecovery.ROLLBACK_ADVICE);
+                }
             }
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package io.lynse.coordinator.health;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,12 +3,15 @@ package io.lynse.coordinator.health;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+
 import java.util.concurrent.TimeUnit;
 
 /**
- * The circuit breaker of one node. Consecutive failed probes open it, and one successful probe closes it.
+ * The circuit breaker of one node. Consecutive failed probes open it, and one successful probe
+ * closes it.
  *
- * <p>There is no wait in the open state. Probes continue at their own interval, and each one is a trial call.
+ * <p>There is no wait in the open state. Probes continue at their own interval, and each one is a
+ * trial call.
  */
 public final class NodeBreaker {
 
@@ -24,13 +27,15 @@ public final class NodeBreaker {
      * @param failures the number of consecutive failed probes that open a breaker, at least 1
      */
     public static CircuitBreakerRegistry registry(int failures) {
-        return CircuitBreakerRegistry.of(CircuitBreakerConfig.custom()
-                .slidingWindowType(CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
-                .slidingWindowSize(failures)
-                .minimumNumberOfCalls(failures)
-                .failureRateThreshold(100) // with a window of that size, 100% means consecutive failures
-                .permittedNumberOfCallsInHalfOpenState(1)
-                .build());
+        return CircuitBreakerRegistry.of(
+                CircuitBreakerConfig.custom()
+                        .slidingWindowType(CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
+                        .slidingWindowSize(failures)
+                        .minimumNumberOfCalls(failures)
+                        // With a window of that size, 100% means consecutive failures.
+                        .failureRateThreshold(100)
+                        .permittedNumberOfCallsInHalfOpenState(1)
+                        .build());
     }
 
     public static NodeBreaker of(CircuitBreakerRegistry registry, String uri) {
@@ -41,8 +46,11 @@ public final class NodeBreaker {
     public boolean record(boolean success) {
         boolean wasOpen = isOpen();
         if (wasOpen) breaker.transitionToHalfOpenState();
-        if (success) breaker.onSuccess(0, TimeUnit.NANOSECONDS);
-        else breaker.onError(0, TimeUnit.NANOSECONDS, new ProbeFailed());
+        if (success) {
+            breaker.onSuccess(0, TimeUnit.NANOSECONDS);
+        } else {
+            breaker.onError(0, TimeUnit.NANOSECONDS, new ProbeFailed());
+        }
         return wasOpen != isOpen();
     }
 

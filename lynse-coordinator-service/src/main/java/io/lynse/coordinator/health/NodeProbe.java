@@ -1,5 +1,6 @@
 package io.lynse.coordinator.health;
 
+import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
@@ -7,11 +8,11 @@ import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.Transport;
-import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
+
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +26,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Probes a node: sends the group's assignment and receives the node's status.
  *
- * <p>The probe uses gRPC and falls back to HTTP, where {@code GET /healthz} at least shows whether the process is alive. The result also selects the transport for other calls to the node.
+ * <p>The probe uses gRPC and falls back to HTTP, where {@code GET /healthz} at least shows whether
+ * the process is alive. The result also selects the transport for other calls to the node.
  */
 public interface NodeProbe {
 
@@ -42,74 +44,142 @@ public interface NodeProbe {
      * @param tls verifies the nodes' certificates
      */
     static NodeProbe over(ShardClients shards, Tls tls) {
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls.context()).build();
+        HttpClient http =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .sslContext(tls.context())
+                        .build();
         return (uri, assignment, timeout) -> {
             ShardClient node = shards.at(uri);
-            // Both attempts must fit in one interval, and the transport that last worked gets the larger share. HTTP always gets its full share, so that a pause of this process during the gRPC attempt is not mistaken for an unresponsive node.
+            // Both attempts must fit in one interval, and the transport that last worked gets the
+            // larger share. HTTP always gets its full share, so that a pause of this process during
+            // the gRPC attempt is not mistaken for an unresponsive node.
             Duration third = timeout.dividedBy(3);
-            Duration httpTimeout = node.transport() == Transport.GRPC ? third : third.multipliedBy(2);
+            Duration httpTimeout =
+                    node.transport() == Transport.GRPC ? third : third.multipliedBy(2);
             Deadline grpcDeadline = Deadline.after(timeout.minus(httpTimeout));
             ProbeOutcome grpc = node.probe(assignment, Transport.GRPC, grpcDeadline);
             node.updateTransport(grpc, false);
             return switch (grpc) {
-                case ProbeOutcome.Responded(NodeReport report) -> new ProbeResult.Responded(report, "");
-                case ProbeOutcome.Rejected(NodeState state, String reason) -> new ProbeResult.Rejected(state, reason);
-                // The host of a dead process refuses connections immediately, so HTTP can be skipped. An attempt that timed out has no time left for this check.
-                case ProbeOutcome.NoResponse failed when failed.contact() != Contact.NONE && !grpcDeadline.passed() && bothPortsRefuse(node.address()) -> connectionRefused();
-                case ProbeOutcome.NoResponse failed -> probeOverHttp(http, node, assignment, failed, httpTimeout);
+                case ProbeOutcome.Responded(NodeReport report) ->
+                        new ProbeResult.Responded(report, "");
+                case ProbeOutcome.Rejected(NodeState state, String reason) ->
+                        new ProbeResult.Rejected(state, reason);
+                // The host of a dead process refuses connections immediately, so HTTP can be
+                // skipped. An attempt that timed out has no time left for this check.
+                case ProbeOutcome.NoResponse failed
+                        when failed.contact() != Contact.NONE
+                                && !grpcDeadline.passed()
+                                && bothPortsRefuse(node.address()) ->
+                        connectionRefused();
+                case ProbeOutcome.NoResponse failed ->
+                        probeOverHttp(http, node, assignment, failed, httpTimeout);
             };
         };
     }
 
     private static boolean bothPortsRefuse(NodeAddress node) {
-        return TcpProbe.isRefused(node.host(), node.grpcPort()) && TcpProbe.isRefused(node.host(), node.httpPort());
+        return TcpProbe.isRefused(node.host(), node.grpcPort())
+                && TcpProbe.isRefused(node.host(), node.httpPort());
     }
 
     private static ProbeResult connectionRefused() {
         return new ProbeResult.ConnectionRefused("Connection refused: no process is listening");
     }
 
-    private static ProbeResult probeOverHttp(HttpClient http, ShardClient node, GroupAssignment assignment, ProbeOutcome.NoResponse grpc, Duration timeout) {
+    private static ProbeResult probeOverHttp(
+            HttpClient http,
+            ShardClient node,
+            GroupAssignment assignment,
+            ProbeOutcome.NoResponse grpc,
+            Duration timeout) {
         Deadline deadline = Deadline.after(timeout);
-        CompletableFuture<Liveness> pendingLiveness = checkLiveness(http, node.address().uri(), timeout);
+        CompletableFuture<Liveness> pendingLiveness =
+                checkLiveness(http, node.address().uri(), timeout);
         ProbeOutcome response = node.probe(assignment, Transport.HTTP, deadline);
         if (response instanceof ProbeOutcome.Responded(NodeReport report)) {
             node.updateTransport(grpc, true);
             return new ProbeResult.Responded(report, fallbackReason(node, grpc));
         }
-        if (response instanceof ProbeOutcome.Rejected(NodeState state, String reason) && state == NodeState.WRONG_CERTIFICATE) return new ProbeResult.Rejected(state, reason);
-        String detail = response instanceof ProbeOutcome.Rejected(_, String rejection) ? "; " + rejection : "";
+        if (response instanceof ProbeOutcome.Rejected(NodeState state, String reason)
+                && state == NodeState.WRONG_CERTIFICATE) {
+            return new ProbeResult.Rejected(state, reason);
+        }
+        String detail =
+                response instanceof ProbeOutcome.Rejected(_, String rejection)
+                        ? "; " + rejection
+                        : "";
         Liveness liveness = pendingLiveness.join();
-        // The process is alive but its member service hangs, for example on a stalled disk. The group must continue without it.
-        if (liveness == Liveness.OK && response instanceof ProbeOutcome.NoResponse(_, Contact contact) && contact == Contact.ESTABLISHED) {
-            return new ProbeResult.Unresponsive("the process is running but does not respond to member probes: " + grpc.reason());
+        // The process is alive but its member service hangs, for example on a stalled disk. The
+        // group must continue without it.
+        if (liveness == Liveness.OK
+                && response instanceof ProbeOutcome.NoResponse(_, Contact contact)
+                && contact == Contact.ESTABLISHED) {
+            return new ProbeResult.Unresponsive(
+                    "the process is running but does not respond to member probes: "
+                            + grpc.reason());
         }
         return switch (liveness) {
-            case OK -> new ProbeResult.HttpOnly("the node responds over HTTP but not over gRPC: " + grpc.reason() + detail + "; make sure that its gRPC port is open: " + node.address().grpcPort());
-            case TLS_REQUIRED -> new ProbeResult.Rejected(NodeState.WRONG_CERTIFICATE, "the node requires TLS, but its cluster address is http://; start it without --tls-certificate");
-            case REFUSED -> bothPortsRefuse(node.address()) ? connectionRefused() : new ProbeResult.Unresponsive(grpc.reason()); // a dying process closes its ports one at a time
+            case OK ->
+                    new ProbeResult.HttpOnly(
+                            "the node responds over HTTP but not over gRPC: "
+                                    + grpc.reason()
+                                    + detail
+                                    + "; make sure that its gRPC port is open: "
+                                    + node.address().grpcPort());
+            case TLS_REQUIRED ->
+                    new ProbeResult.Rejected(
+                            NodeState.WRONG_CERTIFICATE,
+                            "the node requires TLS, but its cluster address is http://; start it"
+                                    + " without --tls-certificate");
+            case REFUSED ->
+                    bothPortsRefuse(node.address())
+                            ? connectionRefused()
+                            : new ProbeResult.Unresponsive(
+                                    grpc.reason()); // a dying process closes its ports one at a
+            // time
             case NO_RESPONSE -> new ProbeResult.Unresponsive(grpc.reason());
         };
     }
 
     private static String fallbackReason(ShardClient node, ProbeOutcome.NoResponse grpc) {
         if (node.transport() == Transport.GRPC) return "";
-        return "gRPC port " + node.address().grpcPort() + " cannot be reached from this coordinator (" + grpc.reason()
-                + "); reads and writes use HTTP instead; open the port, because replication and the cluster metadata require it";
+        return "gRPC port "
+                + node.address().grpcPort()
+                + " cannot be reached from this coordinator ("
+                + grpc.reason()
+                + "); reads and writes use HTTP instead; open the port, because replication and the"
+                + " cluster metadata require it";
     }
 
     /** The result of {@code GET /healthz}. */
-    enum Liveness { OK, TLS_REQUIRED, REFUSED, NO_RESPONSE }
+    enum Liveness {
+        OK,
+        TLS_REQUIRED,
+        REFUSED,
+        NO_RESPONSE
+    }
 
-    private static CompletableFuture<Liveness> checkLiveness(HttpClient http, String uri, Duration timeout) {
+    private static CompletableFuture<Liveness> checkLiveness(
+            HttpClient http, String uri, Duration timeout) {
         var request = HttpRequest.newBuilder(URI.create(uri + "/healthz")).timeout(timeout).build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .thenApply(response -> switch (response.statusCode()) {
-                    case 200 -> Liveness.OK;
-                    case 400 -> Liveness.TLS_REQUIRED; // a TLS port responds to plain HTTP with 400
-                    default -> Liveness.NO_RESPONSE;
-                })
-                .exceptionally(failure -> failure instanceof CompletionException && failure.getCause() instanceof ConnectException ? Liveness.REFUSED : Liveness.NO_RESPONSE)
-                .completeOnTimeout(Liveness.NO_RESPONSE, timeout.toNanos(), TimeUnit.NANOSECONDS); // the request timeout does not cover DNS resolution
+                .thenApply(
+                        response ->
+                                switch (response.statusCode()) {
+                                    case 200 -> Liveness.OK;
+                                    case 400 ->
+                                            Liveness.TLS_REQUIRED; // a TLS port responds to plain
+                                    // HTTP with 400
+                                    default -> Liveness.NO_RESPONSE;
+                                })
+                .exceptionally(
+                        failure ->
+                                failure instanceof CompletionException
+                                                && failure.getCause() instanceof ConnectException
+                                        ? Liveness.REFUSED
+                                        : Liveness.NO_RESPONSE)
+                // The request timeout does not cover DNS resolution.
+                .completeOnTimeout(Liveness.NO_RESPONSE, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

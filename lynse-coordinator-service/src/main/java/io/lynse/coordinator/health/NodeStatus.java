@@ -7,6 +7,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param report the node's response, or null if it did not respond
  * @param fallbackReason why calls to the node use HTTP, or empty if they use gRPC
  */
-public record NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen, @Nullable NodeReport report, String fallbackReason) {
+public record NodeStatus(
+        MemberImage member,
+        NodeState state,
+        String reason,
+        boolean breakerOpen,
+        @Nullable NodeReport report,
+        String fallbackReason) {
 
     /** Creates the status of a node that sent no report. */
     private NodeStatus(MemberImage member, NodeState state, String reason, boolean breakerOpen) {
@@ -25,40 +32,85 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
     }
 
     /**
-     * Classifies a probe result. Checks that the node belongs to this cluster and group and has the expected id.
+     * Classifies a probe result. Checks that the node belongs to this cluster and group and has the
+     * expected id.
      *
      * @param unhealthy whether the node's breaker is open
      */
-    public static NodeStatus of(MemberImage member, ProbeResult result, boolean unhealthy, String clusterId, ShardGroupId group, Epoch epoch) {
+    public static NodeStatus of(
+            MemberImage member,
+            ProbeResult result,
+            boolean unhealthy,
+            String clusterId,
+            ShardGroupId group,
+            Epoch epoch) {
         return switch (result) {
-            case ProbeResult.Unresponsive(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
-            case ProbeResult.ConnectionRefused(String reason) -> new NodeStatus(member, unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT, reason, unhealthy);
-            case ProbeResult.HttpOnly(String reason) -> new NodeStatus(member, NodeState.GRPC_UNREACHABLE, reason, unhealthy);
-            case ProbeResult.Rejected(NodeState state, String reason) -> new NodeStatus(member, state, reason, unhealthy);
-            case ProbeResult.Responded(NodeReport report, String fallbackReason) -> fromReport(member, report, unhealthy, clusterId, group, epoch).withFallbackReason(fallbackReason);
+            case ProbeResult.Unresponsive(String reason) ->
+                    new NodeStatus(
+                            member,
+                            unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT,
+                            reason,
+                            unhealthy);
+            case ProbeResult.ConnectionRefused(String reason) ->
+                    new NodeStatus(
+                            member,
+                            unhealthy ? NodeState.UNHEALTHY : NodeState.SUSPECT,
+                            reason,
+                            unhealthy);
+            case ProbeResult.HttpOnly(String reason) ->
+                    new NodeStatus(member, NodeState.GRPC_UNREACHABLE, reason, unhealthy);
+            case ProbeResult.Rejected(NodeState state, String reason) ->
+                    new NodeStatus(member, state, reason, unhealthy);
+            case ProbeResult.Responded(NodeReport report, String fallbackReason) ->
+                    fromReport(member, report, unhealthy, clusterId, group, epoch)
+                            .withFallbackReason(fallbackReason);
         };
     }
 
-    private static NodeStatus fromReport(MemberImage member, NodeReport report, boolean breakerOpen, String clusterId, ShardGroupId group, Epoch epoch) {
+    private static NodeStatus fromReport(
+            MemberImage member,
+            NodeReport report,
+            boolean breakerOpen,
+            String clusterId,
+            ShardGroupId group,
+            Epoch epoch) {
         if (!report.clusterId().isEmpty() && !report.clusterId().equals(clusterId)) {
-            String reason = "the node belongs to cluster " + report.clusterId() + ", not to " + clusterId
-                    + "; restart it with an empty data directory, or point this coordinator at that cluster";
+            String reason =
+                    "the node belongs to cluster "
+                            + report.clusterId()
+                            + ", not to "
+                            + clusterId
+                            + "; restart it with an empty data directory, or point this coordinator"
+                            + " at that cluster";
             return new NodeStatus(member, NodeState.OTHER_CLUSTER, reason, breakerOpen, report, "");
         }
         if (!report.group().isEmpty() && !report.group().equals(group.value())) {
-            String reason = "the node's data directory belongs to shard group " + report.group() + ", not to " + group
-                    + "; restore the correct data directory, or restart the node with an empty one";
+            String reason =
+                    "the node's data directory belongs to shard group "
+                            + report.group()
+                            + ", not to "
+                            + group
+                            + "; restore the correct data directory, or restart the node with an"
+                            + " empty one";
             return new NodeStatus(member, NodeState.OTHER_GROUP, reason, breakerOpen, report, "");
         }
         NodeId expected = member.nodeId();
         if (expected != null && !expected.equals(report.nodeId())) {
-            String reason = "node " + report.nodeId() + " responds at this address, but the cluster expects node " + expected
-                    + ": the data directory was wiped or swapped; restore the original one";
+            String reason =
+                    "node "
+                            + report.nodeId()
+                            + " responds at this address, but the cluster expects node "
+                            + expected
+                            + ": the data directory was wiped or swapped; restore the original one";
             return new NodeStatus(member, NodeState.OTHER_NODE, reason, breakerOpen, report, "");
         }
-        // A node that has seen a later epoch ignores this assignment. It joins once a promotion raises the group's epoch above its own.
+        // A node that has seen a later epoch ignores this assignment. It joins once a promotion
+        // raises the group's epoch above its own.
         boolean waitsForEpoch = report.seenEpoch().compareTo(epoch) > 0;
-        if (report.clusterId().isEmpty() && !waitsForEpoch) return new NodeStatus(member, NodeState.NOT_JOINED, report.problem(), breakerOpen, report, "");
+        if (report.clusterId().isEmpty() && !waitsForEpoch) {
+            return new NodeStatus(
+                    member, NodeState.NOT_JOINED, report.problem(), breakerOpen, report, "");
+        }
         return new NodeStatus(member, NodeState.HEALTHY, report.problem(), breakerOpen, report, "");
     }
 
@@ -66,9 +118,13 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         return new NodeStatus(member, state, reason, breakerOpen, report, newReason);
     }
 
-    /** Returns this status as {@code copied_node}, with the reason why the metadata rejected the node. */
+    /**
+     * Returns this status as {@code copied_node}, with the reason why the metadata rejected the
+     * node.
+     */
     public NodeStatus asCopiedNode(String rejection) {
-        return new NodeStatus(member, NodeState.COPIED_NODE, rejection, breakerOpen, report, fallbackReason);
+        return new NodeStatus(
+                member, NodeState.COPIED_NODE, rejection, breakerOpen, report, fallbackReason);
     }
 
     /** Returns the transport over which the node responded, or null if it did not respond. */
@@ -82,14 +138,22 @@ public record NodeStatus(MemberImage member, NodeState state, String reason, boo
         return state == NodeState.OTHER_NODE;
     }
 
-    /** Returns whether the data directory at this member's address belongs to another shard group. */
+    /**
+     * Returns whether the data directory at this member's address belongs to another shard group.
+     */
     public boolean isInOtherGroup() {
         return state == NodeState.OTHER_GROUP;
     }
 
-    /** Returns whether a node of another cluster has replaced this member at its address. That node cannot join in its place. */
+    /**
+     * Returns whether a node of another cluster has replaced this member at its address. That node
+     * cannot join in its place.
+     */
     public boolean isDisplaced() {
-        return state == NodeState.OTHER_CLUSTER && report != null && member.bound() && !member.is(report.nodeId());
+        return state == NodeState.OTHER_CLUSTER
+                && report != null
+                && member.bound()
+                && !member.is(report.nodeId());
     }
 
     /** Returns whether the node has reached the failure threshold. */

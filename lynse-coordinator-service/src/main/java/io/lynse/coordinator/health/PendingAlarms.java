@@ -3,10 +3,14 @@ package io.lynse.coordinator.health;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Holds failure reports from requests until a monitor handles them. Repeated reports about the same node or catalog are coalesced. Thread-safe. */
+/**
+ * Holds failure reports from requests until a monitor handles them. Repeated reports about the same
+ * node or catalog are coalesced. Thread-safe.
+ */
 public final class PendingAlarms implements FailureReports {
 
     /** Receives new alarms. Implementations must not block. */
@@ -16,13 +20,14 @@ public final class PendingAlarms implements FailureReports {
         void onCatalogSuspected(ShardGroupId group);
     }
 
-    private static final Listener NO_OP = new Listener() {
-        @Override
-        public void onNodeSuspected(String uri) {}
+    private static final Listener NO_OP =
+            new Listener() {
+                @Override
+                public void onNodeSuspected(String uri) {}
 
-        @Override
-        public void onCatalogSuspected(ShardGroupId group) {}
-    };
+                @Override
+                public void onCatalogSuspected(ShardGroupId group) {}
+            };
 
     private final ClusterHealth health;
     private final Set<String> nodes = ConcurrentHashMap.newKeySet();
@@ -58,7 +63,10 @@ public final class PendingAlarms implements FailureReports {
         return health.group(group).map(GroupStatus::reason).orElse("");
     }
 
-    /** Sets the listener. Pending node alarms are discarded, because a new listener starts by probing every node. */
+    /**
+     * Sets the listener. Pending node alarms are discarded, because a new listener starts by
+     * probing every node.
+     */
     public void setListener(Listener next) {
         nodes.clear();
         listener = next;

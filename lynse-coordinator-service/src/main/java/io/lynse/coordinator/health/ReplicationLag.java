@@ -2,21 +2,29 @@ package io.lynse.coordinator.health;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tracks how far each member of a shard group is behind its primary's log, based on probe reports. An unresponsive member keeps its last reported position. Thread-safe. */
+/**
+ * Tracks how far each member of a shard group is behind its primary's log, based on probe reports.
+ * An unresponsive member keeps its last reported position. Thread-safe.
+ */
 final class ReplicationLag {
 
-    /** With one probe per second and steady writes, this covers about 17 minutes of lag. A longer lag is reported as that bound. */
+    /**
+     * With one probe per second and steady writes, this covers about 17 minutes of lag. A longer
+     * lag is reported as that bound.
+     */
     private static final int SAMPLES_MAX = 1024;
 
     private record Sample(Lsn lsn, long nanos) {}
 
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>(); // the primary's last LSNs and when each was first seen, both ascending
+    // The primary's last LSNs and when each was first seen, both ascending.
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private final Map<MemberImage, Lsn> members = new HashMap<>();
 
     /**
@@ -26,7 +34,9 @@ final class ReplicationLag {
      */
     synchronized void recordPrimary(Lsn last, long nanos) {
         // A new primary may have a shorter log. Samples beyond its end no longer apply.
-        while (!samples.isEmpty() && samples.getLast().lsn().compareTo(last) > 0) samples.removeLast();
+        while (!samples.isEmpty() && samples.getLast().lsn().compareTo(last) > 0) {
+            samples.removeLast();
+        }
         if (!samples.isEmpty() && samples.getLast().lsn().equals(last)) return;
         samples.addLast(new Sample(last, nanos));
         if (samples.size() > SAMPLES_MAX) samples.removeFirst();
@@ -52,11 +62,12 @@ final class ReplicationLag {
         Lsn position = members.get(member);
         if (position == null || samples.isEmpty()) return Optional.empty();
         long entries = Math.max(0, samples.getLast().lsn().value() - position.value());
-        Duration time = samples.stream()
-                .filter(sample -> sample.lsn().compareTo(position) > 0)
-                .findFirst()
-                .map(sample -> Duration.ofNanos(Math.max(0, nanos - sample.nanos())))
-                .orElse(Duration.ZERO);
+        Duration time =
+                samples.stream()
+                        .filter(sample -> sample.lsn().compareTo(position) > 0)
+                        .findFirst()
+                        .map(sample -> Duration.ofNanos(Math.max(0, nanos - sample.nanos())))
+                        .orElse(Duration.ZERO);
         return Optional.of(new MemberLag(entries, time));
     }
 }

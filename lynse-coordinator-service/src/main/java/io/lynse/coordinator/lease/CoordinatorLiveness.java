@@ -5,33 +5,41 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which coordinators are alive, on this coordinator's monotonic clock.
  *
- * <p>A coordinator is alive if it has sent a heartbeat within one lease duration. A heartbeat is an announcement or a lease renewal, so the leader does not need to announce itself as well.
+ * <p>A coordinator is alive if it has sent a heartbeat within one lease duration. A heartbeat is an
+ * announcement or a lease renewal, so the leader does not need to announce itself as well.
  *
  * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
 final class CoordinatorLiveness {
 
-    /** A coordinator is removed from the metadata after this many lease durations without a heartbeat. If it returns, it announces itself again. */
+    /**
+     * A coordinator is removed from the metadata after this many lease durations without a
+     * heartbeat. If it returns, it announces itself again.
+     */
     private static final int RETIRE_AFTER_LEASES = 10;
 
     private record HeartbeatCounters(long announcements, LeaseEpoch leaseEpoch, long renewals) {}
 
-    private record Tracked(CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAt) {}
+    private record Tracked(
+            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAt) {}
 
     private final long leaseNanos;
     private final LeaseImage.Holder self;
     private final LeaseImage.@Nullable Holder predecessor;
-    private Map<LeaseImage.Holder, Tracked> tracked = new LinkedHashMap<>(); // in registration order
+    // In registration order.
+    private Map<LeaseImage.Holder, Tracked> tracked = new LinkedHashMap<>();
     private @Nullable Long announcedAt;
 
     /**
@@ -39,7 +47,8 @@ final class CoordinatorLiveness {
      *
      * @param predecessor a process known to be dead, or null if there is none
      */
-    CoordinatorLiveness(Duration lease, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor) {
+    CoordinatorLiveness(
+            Duration lease, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor) {
         leaseNanos = lease.toNanos();
         this.self = self;
         this.predecessor = predecessor;
@@ -48,19 +57,37 @@ final class CoordinatorLiveness {
     /** Records the heartbeats in a watched image or a proposal result. */
     void observe(ClusterImage image, long now) {
         var next = new LinkedHashMap<LeaseImage.Holder, Tracked>();
-        image.coordinators().forEach((process, coordinator) -> {
-            Tracked before = tracked.get(process);
-            HeartbeatCounters counters = countersOf(coordinator, image.lease(), before);
-            next.put(process, new Tracked(coordinator, counters, before != null && before.counters.equals(counters) ? before.lastHeartbeatAt : now));
-        });
+        image.coordinators()
+                .forEach(
+                        (process, coordinator) -> {
+                            Tracked before = tracked.get(process);
+                            HeartbeatCounters counters =
+                                    countersOf(coordinator, image.lease(), before);
+                            next.put(
+                                    process,
+                                    new Tracked(
+                                            coordinator,
+                                            counters,
+                                            before != null && before.counters.equals(counters)
+                                                    ? before.lastHeartbeatAt
+                                                    : now));
+                        });
         tracked = next;
     }
 
-    private static HeartbeatCounters countersOf(CoordinatorImage coordinator, LeaseImage lease, @Nullable Tracked before) {
-        if (coordinator.process().equals(lease.holder())) return new HeartbeatCounters(coordinator.announcements(), lease.epoch(), lease.renewals());
+    private static HeartbeatCounters countersOf(
+            CoordinatorImage coordinator, LeaseImage lease, @Nullable Tracked before) {
+        if (coordinator.process().equals(lease.holder())) {
+            return new HeartbeatCounters(
+                    coordinator.announcements(), lease.epoch(), lease.renewals());
+        }
         // Keep the old lease counters, so that losing the lease does not count as a heartbeat.
-        return before == null ? new HeartbeatCounters(coordinator.announcements(), LeaseEpoch.NONE, 0)
-                : new HeartbeatCounters(coordinator.announcements(), before.counters.leaseEpoch, before.counters.renewals);
+        return before == null
+                ? new HeartbeatCounters(coordinator.announcements(), LeaseEpoch.NONE, 0)
+                : new HeartbeatCounters(
+                        coordinator.announcements(),
+                        before.counters.leaseEpoch,
+                        before.counters.renewals);
     }
 
     /** Returns a coordinator's registration, whether or not it is alive. */
@@ -70,14 +97,23 @@ final class CoordinatorLiveness {
 
     /** Returns the other live coordinators. */
     List<CoordinatorImage> others(long now) {
-        return tracked.values().stream().filter(other -> isOther(other) && isAlive(other, now)).map(Tracked::coordinator).toList();
+        return tracked.values().stream()
+                .filter(other -> isOther(other) && isAlive(other, now))
+                .map(Tracked::coordinator)
+                .toList();
     }
 
-    /** Returns a live process with the same id that registered earlier. Only that process may become the leader. */
+    /**
+     * Returns a live process with the same id that registered earlier. Only that process may become
+     * the leader.
+     */
     Optional<CoordinatorImage> olderDuplicate(long now) {
         for (Tracked entry : tracked.values()) {
             if (!isOther(entry)) return Optional.empty();
-            if (entry.coordinator.process().coordinator().equals(self.coordinator()) && isAlive(entry, now)) return Optional.of(entry.coordinator);
+            if (entry.coordinator.process().coordinator().equals(self.coordinator())
+                    && isAlive(entry, now)) {
+                return Optional.of(entry.coordinator);
+            }
         }
         return Optional.empty();
     }
@@ -99,17 +135,30 @@ final class CoordinatorLiveness {
         return true;
     }
 
-    /** Returns a command that removes one coordinator that is dead or has long been inactive, if there is one. */
+    /**
+     * Returns a command that removes one coordinator that is dead or has long been inactive, if
+     * there is one.
+     */
     Optional<Command> retireInactiveCommand(long now) {
         return tracked.values().stream()
-                .filter(other -> isOther(other) && (isPredecessor(other) || now - other.lastHeartbeatAt >= RETIRE_AFTER_LEASES * leaseNanos))
+                .filter(
+                        other ->
+                                isOther(other)
+                                        && (isPredecessor(other)
+                                                || now - other.lastHeartbeatAt
+                                                        >= RETIRE_AFTER_LEASES * leaseNanos))
                 .findFirst()
-                .map(other -> new Command.RetireCoordinator(other.coordinator.process(), other.coordinator.announcements()));
+                .map(
+                        other ->
+                                new Command.RetireCoordinator(
+                                        other.coordinator.process(),
+                                        other.coordinator.announcements()));
     }
 
     /** Returns the command that deregisters this coordinator, if it is registered. */
     Optional<Command> retireSelfCommand() {
-        return Optional.ofNullable(tracked.get(self)).map(me -> new Command.RetireCoordinator(self, me.coordinator.announcements()));
+        return Optional.ofNullable(tracked.get(self))
+                .map(me -> new Command.RetireCoordinator(self, me.coordinator.announcements()));
     }
 
     private boolean isOther(Tracked entry) {

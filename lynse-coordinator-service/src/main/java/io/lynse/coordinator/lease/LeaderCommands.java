@@ -8,6 +8,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.Deadline;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +26,8 @@ public final class LeaderCommands {
     /**
      * An accepted command.
      *
-     * @param lease the lease epoch of the command; follow-up calls to shard groups must use the same one
+     * @param lease the lease epoch of the command; follow-up calls to shard groups must use the
+     *     same one
      * @param records the resulting changes; empty if the command changed nothing
      */
     public record Result(LeaseEpoch lease, List<MetadataRecord> records, ClusterImage image) {
@@ -37,30 +39,46 @@ public final class LeaderCommands {
     /**
      * Like {@link MetadataAuthority#propose}, under the current lease.
      *
-     * @throws LynseException also {@link Leadership#noLeaderError} if this coordinator is not the leader, in which case nothing changed
+     * @throws LynseException also {@link Leadership#noLeaderError} if this coordinator is not the
+     *     leader, in which case nothing changed
      */
     public Result propose(Command command, Deadline deadline) {
-        LeaseEpoch lease = leadership.heldLease().orElseThrow(() -> new LynseException(leadership.noLeaderError()));
+        LeaseEpoch lease =
+                leadership
+                        .heldLease()
+                        .orElseThrow(() -> new LynseException(leadership.noLeaderError()));
         try {
-            MetadataAuthority.Accepted accepted = authority.propose(new Command.UnderLease(lease, command), deadline);
+            MetadataAuthority.Accepted accepted =
+                    authority.propose(new Command.UnderLease(lease, command), deadline);
             return new Result(lease, accepted.records(), accepted.image());
         } catch (LynseException rejection) {
-            // If the conflict is due to an outdated lease, report that there is no leader, because another coordinator would accept the command.
-            boolean superseded = rejection.error() instanceof LynseError.Conflict && isSuperseded(lease, rejection, deadline);
-            throw superseded ? new LynseException(leadership.noLeaderError(), rejection) : rejection;
+            // If the conflict is due to an outdated lease, report that there is no leader, because
+            // another coordinator would accept the command.
+            boolean superseded =
+                    rejection.error() instanceof LynseError.Conflict
+                            && isSuperseded(lease, rejection, deadline);
+            throw superseded
+                    ? new LynseException(leadership.noLeaderError(), rejection)
+                    : rejection;
         }
     }
 
-    /** Translates the failure of a follow-up call to a shard group. A conflict becomes the no-leader error if the lease has been lost since. */
+    /**
+     * Translates the failure of a follow-up call to a shard group. A conflict becomes the no-leader
+     * error if the lease has been lost since.
+     */
     public LynseException translateFailure(LynseException failed, LeaseEpoch lease) {
-        boolean leaseLost = failed.error() instanceof LynseError.Conflict && !leadership.heldLease().equals(Optional.of(lease));
+        boolean leaseLost =
+                failed.error() instanceof LynseError.Conflict
+                        && !leadership.heldLease().equals(Optional.of(lease));
         return leaseLost ? new LynseException(leadership.noLeaderError(), failed) : failed;
     }
 
     /**
      * Returns whether the metadata has a different lease epoch by now.
      *
-     * @param rejection rethrown if the metadata cannot be read, because the command is known to have been rejected
+     * @param rejection rethrown if the metadata cannot be read, because the command is known to
+     *     have been rejected
      */
     private boolean isSuperseded(LeaseEpoch lease, LynseException rejection, Deadline deadline) {
         try {

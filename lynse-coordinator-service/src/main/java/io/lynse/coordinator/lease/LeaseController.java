@@ -9,6 +9,11 @@ import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,14 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Announces this coordinator, and acquires, renews and releases the leader lease.
  *
- * <p>One thread polls the metadata and proposes one command at a time. The lease expires by the clock, even if that thread is blocked.
+ * <p>One thread polls the metadata and proposes one command at a time. The lease expires by the
+ * clock, even if that thread is blocked.
  */
 public final class LeaseController implements Leadership, AutoCloseable {
 
@@ -63,12 +66,21 @@ public final class LeaseController implements Leadership, AutoCloseable {
      * @param predecessor the dead process that this one replaces, or null if unknown
      */
     public LeaseController(
-            MetadataAuthority authority, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor, String uri, LeaseCore.Settings settings) {
+            MetadataAuthority authority,
+            LeaseImage.Holder self,
+            LeaseImage.@Nullable Holder predecessor,
+            String uri,
+            LeaseCore.Settings settings) {
         this(authority, self, predecessor, uri, settings, System::nanoTime);
     }
 
     LeaseController(
-            MetadataAuthority authority, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor, String uri, LeaseCore.Settings settings, LongSupplier nanos) {
+            MetadataAuthority authority,
+            LeaseImage.Holder self,
+            LeaseImage.@Nullable Holder predecessor,
+            String uri,
+            LeaseCore.Settings settings,
+            LongSupplier nanos) {
         this.authority = authority;
         this.self = self;
         this.uri = uri;
@@ -78,7 +90,10 @@ public final class LeaseController implements Leadership, AutoCloseable {
         liveness = new CoordinatorLiveness(settings.duration(), self, predecessor);
     }
 
-    /** Starts the thread and waits briefly for any coordinator to become the leader. Without a metadata quorum, none can. */
+    /**
+     * Starts the thread and waits briefly for any coordinator to become the leader. Without a
+     * metadata quorum, none can.
+     */
     public void start() {
         thread.start();
         awaitLeader(Deadline.after(STARTUP_WAIT));
@@ -91,7 +106,10 @@ public final class LeaseController implements Leadership, AutoCloseable {
 
     @Override
     public synchronized LynseError noLeaderError() {
-        return new LynseError.Unavailable("no active coordinator leader is available" + (lastFailure.isEmpty() ? "" : ": " + lastFailure), Duration.ofSeconds(1));
+        return new LynseError.Unavailable(
+                "no active coordinator leader is available"
+                        + (lastFailure.isEmpty() ? "" : ": " + lastFailure),
+                Duration.ofSeconds(1));
     }
 
     @Override
@@ -111,9 +129,14 @@ public final class LeaseController implements Leadership, AutoCloseable {
 
     public synchronized LeaseStatus status() {
         long now = nanos.getAsLong();
-        // A stopping coordinator still forwards requests, so it must see the next leader after its thread has ended.
+        // A stopping coordinator still forwards requests, so it must see the next leader after its
+        // thread has ended.
         if (closing && !thread.isAlive()) observe(authority.image(), now);
-        return new LeaseStatus(heldLease().isPresent(), leader(now), liveness.others(now), liveness.olderDuplicate(now).orElse(null));
+        return new LeaseStatus(
+                heldLease().isPresent(),
+                leader(now),
+                liveness.others(now),
+                liveness.olderDuplicate(now).orElse(null));
     }
 
     /** Waits for a leader. Returns null if there is none by the deadline. */
@@ -136,8 +159,15 @@ public final class LeaseController implements Leadership, AutoCloseable {
         LeaseCore.ActiveLease running = core.activeLease(now).orElse(null);
         if (running == null) return null;
         Instant seen = Instant.now().minusNanos(running.ageNanos());
-        String leaderUri = liveness.registration(running.holder()).map(CoordinatorImage::uri).orElse("");
-        return new LeaseStatus.Leader(running.holder().coordinator(), leaderUri, self.equals(running.holder()), running.epoch(), seen, seen.plus(settings.duration()));
+        String leaderUri =
+                liveness.registration(running.holder()).map(CoordinatorImage::uri).orElse("");
+        return new LeaseStatus.Leader(
+                running.holder().coordinator(),
+                leaderUri,
+                self.equals(running.holder()),
+                running.epoch(),
+                seen,
+                seen.plus(settings.duration()));
     }
 
     private void run() {
@@ -178,11 +208,15 @@ public final class LeaseController implements Leadership, AutoCloseable {
             return Optional.of(command);
         }
         boolean isLeader = core.heldLease(now).isPresent();
-        if (liveness.tryAnnounce(now, isLeader)) return Optional.of(new Command.AnnounceCoordinator(self, uri));
+        if (liveness.tryAnnounce(now, isLeader)) {
+            return Optional.of(new Command.AnnounceCoordinator(self, uri));
+        }
         if (isLeader) return core.nextCommand(now).or(() -> liveness.retireInactiveCommand(now));
-        // Dead processes may fill all coordinator slots, and then there is no leader to remove them.
+        // Dead processes may fill all coordinator slots, and then there is no leader to remove
+        // them.
         if (!liveness.isRegistered()) return liveness.retireInactiveCommand(now);
-        // Compete only when registered, so that others can find the leader. Of two processes with the same id, only the older one competes.
+        // Compete only when registered, so that others can find the leader. Of two processes with
+        // the same id, only the older one competes.
         return liveness.olderDuplicate(now).isEmpty() ? core.nextCommand(now) : Optional.empty();
     }
 
@@ -198,20 +232,35 @@ public final class LeaseController implements Leadership, AutoCloseable {
         try {
             after = authority.propose(command, Deadline.after(timeout)).image();
         } catch (LynseException failed) {
-            log.atDebug().addKeyValue("command", command).addKeyValue("reason", failed.error().message()).log("lease or announcement proposal failed");
-            // A conflict usually means that the local image lags, which resolves itself. For an announcement, it means that no slot is free.
-            if (!(failed.error() instanceof LynseError.Conflict) || command instanceof Command.AnnounceCoordinator) reason = failed.error().message();
+            log.atDebug()
+                    .addKeyValue("command", command)
+                    .addKeyValue("reason", failed.error().message())
+                    .log("lease or announcement proposal failed");
+            // A conflict usually means that the local image lags, which resolves itself. For an
+            // announcement, it means that no slot is free.
+            if (!(failed.error() instanceof LynseError.Conflict)
+                    || command instanceof Command.AnnounceCoordinator) {
+                reason = failed.error().message();
+            }
         } finally {
             onProposalResult(command, after, reason);
         }
         return after != null;
     }
 
-    private synchronized void onProposalResult(Command command, @Nullable ClusterImage after, String reason) {
+    private synchronized void onProposalResult(
+            Command command, @Nullable ClusterImage after, String reason) {
         long now = nanos.getAsLong();
-        if (lastFailure.isEmpty() && !reason.isEmpty()) log.atWarn().addKeyValue("reason", reason).log("cannot update the coordinator lease or announcement in the cluster metadata");
+        if (lastFailure.isEmpty() && !reason.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("reason", reason)
+                    .log(
+                            "cannot update the coordinator lease or announcement in the cluster"
+                                    + " metadata");
+        }
         lastFailure = reason;
-        boolean isLeaseCommand = command instanceof Command.AcquireLease || command instanceof Command.RenewLease;
+        boolean isLeaseCommand =
+                command instanceof Command.AcquireLease || command instanceof Command.RenewLease;
         if (after != null) {
             observe(after, now);
             if (isLeaseCommand) core.onAccepted(after.lease(), now);
@@ -231,8 +280,14 @@ public final class LeaseController implements Leadership, AutoCloseable {
             if (changed) {
                 var event = log.atInfo().addKeyValue("coordinator", self);
                 held.ifPresentOrElse(
-                        epoch -> event.addKeyValue("lease_epoch", epoch).log("this coordinator is now the leader"),
-                        () -> event.addKeyValue("lease_epoch", lastHeldLease.orElse(LeaseEpoch.NONE)).log("this coordinator is no longer the leader"));
+                        epoch ->
+                                event.addKeyValue("lease_epoch", epoch)
+                                        .log("this coordinator is now the leader"),
+                        () ->
+                                event.addKeyValue(
+                                                "lease_epoch",
+                                                lastHeldLease.orElse(LeaseEpoch.NONE))
+                                        .log("this coordinator is no longer the leader"));
             }
             lastHeldLease = held;
             logOtherCoordinators(now);
@@ -241,14 +296,28 @@ public final class LeaseController implements Leadership, AutoCloseable {
     }
 
     private void logOtherCoordinators(long now) {
-        LeaseImage.Holder leader = core.activeLease(now).map(LeaseCore.ActiveLease::holder).orElse(null);
-        if (leader != null && !leader.equals(lastLeader) && !leader.equals(self)) log.atInfo().addKeyValue("coordinator", leader).log("another coordinator is the leader");
-        if (leader == null && lastLeader != null) log.atWarn().addKeyValue("coordinator", lastLeader).log("no coordinator holds the lease");
+        LeaseImage.Holder leader =
+                core.activeLease(now).map(LeaseCore.ActiveLease::holder).orElse(null);
+        if (leader != null && !leader.equals(lastLeader) && !leader.equals(self)) {
+            log.atInfo()
+                    .addKeyValue("coordinator", leader)
+                    .log("another coordinator is the leader");
+        }
+        if (leader == null && lastLeader != null) {
+            log.atWarn()
+                    .addKeyValue("coordinator", lastLeader)
+                    .log("no coordinator holds the lease");
+        }
         lastLeader = leader;
         CoordinatorImage duplicate = liveness.olderDuplicate(now).orElse(null);
         if (duplicate != null && !duplicateLogged) {
-            log.atError().addKeyValue("coordinator", self).addKeyValue("other", duplicate.process()).addKeyValue("other_uri", duplicate.uri())
-                    .log("another process with this --coordinator-id is running; this process serves requests but cannot become the leader");
+            log.atError()
+                    .addKeyValue("coordinator", self)
+                    .addKeyValue("other", duplicate.process())
+                    .addKeyValue("other_uri", duplicate.uri())
+                    .log(
+                            "another process with this --coordinator-id is running; this process"
+                                    + " serves requests but cannot become the leader");
         }
         duplicateLogged = duplicate != null;
     }
@@ -258,10 +327,15 @@ public final class LeaseController implements Leadership, AutoCloseable {
     }
 
     private synchronized List<Command> shutdownCommands() {
-        return List.of(core.stepDown(nanos.getAsLong()), liveness.retireSelfCommand()).stream().flatMap(Optional::stream).toList();
+        return List.of(core.stepDown(nanos.getAsLong()), liveness.retireSelfCommand()).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
-    /** Gives up leadership immediately. Then releases the lease and deregisters, if the metadata owners respond in time. */
+    /**
+     * Gives up leadership immediately. Then releases the lease and deregisters, if the metadata
+     * owners respond in time.
+     */
     @Override
     public void close() {
         synchronized (this) {
@@ -270,7 +344,9 @@ public final class LeaseController implements Leadership, AutoCloseable {
             notifyAll();
         }
         try {
-            if (thread.getState() != Thread.State.NEW) thread.join(SHUTDOWN_PROPOSAL_TIMEOUT.multipliedBy(3));
+            if (thread.getState() != Thread.State.NEW) {
+                thread.join(SHUTDOWN_PROPOSAL_TIMEOUT.multipliedBy(3));
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -3,14 +3,19 @@ package io.lynse.coordinator.lease;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import java.time.Duration;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
- * The lease state machine of one coordinator, based on its own monotonic clock. See rules 13 and 14 of docs/internals/replication-model.md.
+ * The lease state machine of one coordinator, based on its own monotonic clock. See rules 13 and 14
+ * of docs/internals/replication-model.md.
  *
- * <p>This coordinator's lease is valid for the duration minus a margin, counted from before it sent the request. Another coordinator's lease expires when no renewal has been observed for the full duration.
+ * <p>This coordinator's lease is valid for the duration minus a margin, counted from before it sent
+ * the request. Another coordinator's lease expires when no renewal has been observed for the full
+ * duration.
  *
  * <p>Times are {@link System#nanoTime} values. Not thread-safe.
  */
@@ -20,7 +25,8 @@ public final class LeaseCore {
      * Lease timing.
      *
      * @param duration how long a renewal is valid
-     * @param margin how much earlier the holder considers its lease expired; must cover the clock drift over the duration
+     * @param margin how much earlier the holder considers its lease expired; must cover the clock
+     *     drift over the duration
      * @param renewal the interval between renewals
      */
     public record Settings(Duration duration, Duration margin, Duration renewal) {
@@ -28,14 +34,24 @@ public final class LeaseCore {
         public static final Settings DEFAULT = of(Duration.ofSeconds(5));
 
         public Settings {
-            if (margin.compareTo(duration) >= 0) throw new IllegalArgumentException("the lease margin " + margin + " must be shorter than the lease duration " + duration);
+            if (margin.compareTo(duration) >= 0) {
+                throw new IllegalArgumentException(
+                        "the lease margin "
+                                + margin
+                                + " must be shorter than the lease duration "
+                                + duration);
+            }
         }
 
-        /** Uses a fifth of the duration as the margin, which far exceeds clock drift. Renews three times per duration, and at least once per second. */
+        /**
+         * Uses a fifth of the duration as the margin, which far exceeds clock drift. Renews three
+         * times per duration, and at least once per second.
+         */
         public static Settings of(Duration duration) {
             Duration third = duration.dividedBy(3);
             Duration second = Duration.ofSeconds(1);
-            return new Settings(duration, duration.dividedBy(5), third.compareTo(second) < 0 ? third : second);
+            return new Settings(
+                    duration, duration.dividedBy(5), third.compareTo(second) < 0 ? third : second);
         }
     }
 
@@ -61,9 +77,14 @@ public final class LeaseCore {
     /**
      * Creates the state machine.
      *
-     * @param predecessor a process known to be dead, whose lease can be taken immediately; null if there is none
+     * @param predecessor a process known to be dead, whose lease can be taken immediately; null if
+     *     there is none
      */
-    LeaseCore(Settings settings, LeaseImage.Holder self, LeaseImage.@Nullable Holder predecessor, long now) {
+    LeaseCore(
+            Settings settings,
+            LeaseImage.Holder self,
+            LeaseImage.@Nullable Holder predecessor,
+            long now) {
         this.settings = settings;
         this.self = self;
         this.predecessor = predecessor;
@@ -75,7 +96,10 @@ public final class LeaseCore {
 
     /** Records the lease from a watched image or a proposal result. */
     public void observe(LeaseImage lease, long now) {
-        boolean older = lease.epoch().compareTo(observed.epoch()) < 0 || lease.epoch().equals(observed.epoch()) && lease.renewals() <= observed.renewals();
+        boolean older =
+                lease.epoch().compareTo(observed.epoch()) < 0
+                        || lease.epoch().equals(observed.epoch())
+                                && lease.renewals() <= observed.renewals();
         if (older) return;
         observed = lease;
         observedAt = now;
@@ -93,15 +117,24 @@ public final class LeaseCore {
      */
     public record ActiveLease(LeaseImage.Holder holder, LeaseEpoch epoch, long ageNanos) {}
 
-    /** Returns the current lease of any holder, unless it has expired on this coordinator's clock. */
+    /**
+     * Returns the current lease of any holder, unless it has expired on this coordinator's clock.
+     */
     public Optional<ActiveLease> activeLease(long now) {
         LeaseImage.Holder holder = observed.holder();
         long ageNanos = now - observedAt;
-        if (holder == null || holder.equals(predecessor) || ageNanos >= settings.duration().toNanos()) return Optional.empty();
+        if (holder == null
+                || holder.equals(predecessor)
+                || ageNanos >= settings.duration().toNanos()) {
+            return Optional.empty();
+        }
         return Optional.of(new ActiveLease(holder, observed.epoch(), ageNanos));
     }
 
-    /** Returns the command to propose now, if any. The caller must then call {@link #onAccepted} or {@link #onFailed}. */
+    /**
+     * Returns the command to propose now, if any. The caller must then call {@link #onAccepted} or
+     * {@link #onFailed}.
+     */
     public Optional<Command> nextCommand(long now) {
         if (request != null) return Optional.empty();
         Command command;
@@ -109,7 +142,8 @@ public final class LeaseCore {
             if (now - renewedAt < settings.renewal().toNanos()) return Optional.empty();
             command = new Command.RenewLease(self, held);
         } else {
-            // There is no need to wait for a released lease, or for this process's own lease after an expiry or a lost response.
+            // There is no need to wait for a released lease, or for this process's own lease after
+            // an expiry or a lost response.
             boolean free = activeLease(now).isEmpty() || self.equals(observed.holder());
             if (!free || abstainUntil - now > 0) return Optional.empty();
             command = new Command.AcquireLease(self, observed.epoch(), observed.renewals());
@@ -130,7 +164,10 @@ public final class LeaseCore {
         validUntil = sent.sentAt + settings.duration().minus(settings.margin()).toNanos();
     }
 
-    /** Records that the command was rejected or its outcome is unknown. A held lease keeps its original expiry. */
+    /**
+     * Records that the command was rejected or its outcome is unknown. A held lease keeps its
+     * original expiry.
+     */
     public void onFailed() {
         request = null;
     }
@@ -138,7 +175,9 @@ public final class LeaseCore {
     /**
      * Gives up leadership immediately and returns the release command.
      *
-     * <p>This coordinator then does not compete for two durations: one in case the release is lost, and one for another coordinator to acquire the lease. After that, a poorly connected leader is better than none.
+     * <p>This coordinator then does not compete for two durations: one in case the release is lost,
+     * and one for another coordinator to acquire the lease. After that, a poorly connected leader
+     * is better than none.
      */
     public Optional<Command> stepDown(long now) {
         Optional<LeaseEpoch> leading = heldLease(now);

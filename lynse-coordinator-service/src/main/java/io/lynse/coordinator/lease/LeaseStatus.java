@@ -3,9 +3,11 @@ package io.lynse.coordinator.lease;
 import io.lynse.coordinator.status.CoordinatorRole;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One coordinator's view of the leader and the other coordinators.
@@ -13,9 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param isLeader whether this coordinator is the leader
  * @param leader the holder of the current lease, or null if there is none
  * @param others the other coordinators that were seen within one lease duration
- * @param olderDuplicate an older live process with the same id, which keeps this one from becoming the leader; null if there is none
+ * @param olderDuplicate an older live process with the same id, which keeps this one from becoming
+ *     the leader; null if there is none
  */
-public record LeaseStatus(boolean isLeader, @Nullable Leader leader, List<CoordinatorImage> others, @Nullable CoordinatorImage olderDuplicate) {
+public record LeaseStatus(
+        boolean isLeader,
+        @Nullable Leader leader,
+        List<CoordinatorImage> others,
+        @Nullable CoordinatorImage olderDuplicate) {
 
     /**
      * The holder of the lease.
@@ -23,9 +30,16 @@ public record LeaseStatus(boolean isLeader, @Nullable Leader leader, List<Coordi
      * @param uri empty if the holder has not announced itself yet
      * @param self whether the holder is this process
      * @param updatedAt when this coordinator last saw a renewal, on its own wall clock
-     * @param expiresAt when this coordinator will consider the lease expired, unless it sees another renewal
+     * @param expiresAt when this coordinator will consider the lease expired, unless it sees
+     *     another renewal
      */
-    public record Leader(String id, String uri, boolean self, LeaseEpoch epoch, Instant updatedAt, Instant expiresAt) {}
+    public record Leader(
+            String id,
+            String uri,
+            boolean self,
+            LeaseEpoch epoch,
+            Instant updatedAt,
+            Instant expiresAt) {}
 
     public LeaseStatus {
         others = List.copyOf(others);

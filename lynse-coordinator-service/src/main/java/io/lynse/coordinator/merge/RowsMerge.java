@@ -9,6 +9,7 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Merges rows from several shard groups into one order, and copies their vectors and fields into the request's memory. */
+/**
+ * Merges rows from several shard groups into one order, and copies their vectors and fields into
+ * the request's memory.
+ */
 public final class RowsMerge {
 
     private RowsMerge() {}
@@ -33,7 +37,8 @@ public final class RowsMerge {
         }
     }
 
-    private static final Comparator<RowRef> BY_STAMP = Comparator.comparing(RowRef::stamp).thenComparing(RowRef::id, RowId.ORDER);
+    private static final Comparator<RowRef> BY_STAMP =
+            Comparator.comparing(RowRef::stamp).thenComparing(RowRef::id, RowId.ORDER);
 
     /** Returns all rows in order of first insertion. */
     public static Rows byStamp(List<Rows> groups, RequestMemory memory) {
@@ -62,7 +67,9 @@ public final class RowsMerge {
     public static Lookup byIds(List<Rows> groups, Ids ids, RequestMemory memory) {
         Map<RowId, RowRef> found = new HashMap<>();
         for (Rows rows : groups) {
-            for (int row = 0; row < rows.size(); row++) found.put(rows.ids().get(row), new RowRef(rows, row));
+            for (int row = 0; row < rows.size(); row++) {
+                found.put(rows.ids().get(row), new RowRef(rows, row));
+            }
         }
         var refs = new ArrayList<RowRef>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
@@ -91,7 +98,11 @@ public final class RowsMerge {
     }
 
     private static Vectors vectors(List<RowRef> refs, RequestMemory memory) {
-        Optional<Vectors> first = refs.stream().map(ref -> ref.rows().vectors()).filter(vectors -> vectors.count() > 0).findFirst();
+        Optional<Vectors> first =
+                refs.stream()
+                        .map(ref -> ref.rows().vectors())
+                        .filter(vectors -> vectors.count() > 0)
+                        .findFirst();
         if (first.isEmpty()) return new Vectors(0, 0, ElementType.FLOAT32, ByteBuffer.allocate(0));
         ByteBuffer data = memory.allocate((long) refs.size() * first.get().rowBytes());
         for (RowRef ref : refs) data.put(ref.rows().vectors().rowData(ref.row()));
@@ -103,8 +114,11 @@ public final class RowsMerge {
         var fields = new FieldBlock.Builder(refs.size(), memory);
         for (RowRef ref : refs) {
             Fields rowFields = ref.rows().fields().get(ref.row());
-            if (rowFields == null) fields.addAbsent();
-            else fields.add(rowFields);
+            if (rowFields == null) {
+                fields.addAbsent();
+            } else {
+                fields.add(rowFields);
+            }
         }
         return fields.build();
     }

@@ -6,11 +6,13 @@ import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Merges the hits of several shard groups into one page. */
 public final class TopK {
@@ -20,11 +22,13 @@ public final class TopK {
     /**
      * Returns the best hits over all lists. Costs one comparison per list for each returned hit.
      *
-     * <p>A bucket that is being moved is served by two groups, so a row can appear twice. Only its better hit is kept.
+     * <p>A bucket that is being moved is served by two groups, so a row can appear twice. Only its
+     * better hit is kept.
      *
      * @param lists one list per shard group, in any order; each is sorted as {@link Hits} specifies
      * @param k the page size, at least 0
-     * @return at most {@code k} hits, best first; ties are ordered by id, so the result does not depend on which group responded first
+     * @return at most {@code k} hits, best first; ties are ordered by id, so the result does not
+     *     depend on which group responded first
      */
     public static Hits merge(List<Hits> lists, Metric metric, int k) {
         if (lists.size() == 1 && lists.getFirst().size() <= k) return lists.getFirst();
@@ -57,7 +61,11 @@ public final class TopK {
         int best = -1;
         for (int list = 0; list < heads.length; list++) {
             if (heads[list] == lists.get(list).size()) continue;
-            if (best < 0 || compare(lists.get(list), heads[list], lists.get(best), heads[best], metric) < 0) best = list;
+            if (best < 0
+                    || compare(lists.get(list), heads[list], lists.get(best), heads[best], metric)
+                            < 0) {
+                best = list;
+            }
         }
         return best;
     }

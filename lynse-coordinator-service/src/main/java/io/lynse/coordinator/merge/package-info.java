@@ -1,4 +1,6 @@
-/** Merges the results of several shard groups: the top k search hits, and rows in insertion order. */
+/**
+ * Merges the results of several shard groups: the top k search hits, and rows in insertion order.
+ */
 @NullMarked
 package io.lynse.coordinator.merge;
 

@@ -2,6 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
+
 import java.util.List;
 import java.util.UUID;
 
@@ -15,7 +16,10 @@ public sealed interface FormationDecision {
         }
     }
 
-    /** No node stores metadata. Form a Raft group of these owners, or repeat an incomplete formation. Every coordinator computes the same group. */
+    /**
+     * No node stores metadata. Form a Raft group of these owners, or repeat an incomplete
+     * formation. Every coordinator computes the same group.
+     */
     record Form(UUID group, List<NodeAddress> owners) implements FormationDecision {
         public Form {
             owners = List.copyOf(owners);
@@ -25,11 +29,17 @@ public sealed interface FormationDecision {
     /**
      * The Raft group exists but has no image yet. Propose the initial image.
      *
-     * @param owners the full membership, as reported by a member; every joining node must start with the same list
+     * @param owners the full membership, as reported by a member; every joining node must start
+     *     with the same list
      * @param responded the owners that responded
      * @param missing the responding owners that do not know the membership
      */
-    record Seed(UUID group, List<OwnerState.Owner> owners, List<NodeAddress> responded, List<NodeAddress> missing) implements FormationDecision {
+    record Seed(
+            UUID group,
+            List<OwnerState.Owner> owners,
+            List<NodeAddress> responded,
+            List<NodeAddress> missing)
+            implements FormationDecision {
         public Seed {
             owners = List.copyOf(owners);
             responded = List.copyOf(responded);

@@ -3,20 +3,29 @@ package io.lynse.coordinator.metadata;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MetadataRecord;
+
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The coordinator's copy of the metadata image, with its log position. It never moves backward, even if updates come from a lagging owner.
+ * The coordinator's copy of the metadata image, with its log position. It never moves backward,
+ * even if updates come from a lagging owner.
  *
- * @param position the position in the owners' log that the image reflects; 0 if the image comes from the local cache
+ * @param position the position in the owners' log that the image reflects; 0 if the image comes
+ *     from the local cache
  */
 record ImageFollower(long position, ClusterImage image) {
 
-    /** Applies an update from an owner. Returns empty if the update does not continue this image, in which case the caller must watch again from {@link #position}. */
+    /**
+     * Applies an update from an owner. Returns empty if the update does not continue this image, in
+     * which case the caller must watch again from {@link #position}.
+     */
     Optional<ImageFollower> apply(OwnerClient.Update update) {
         return switch (update) {
-            case OwnerClient.Update.FullImage(long at, ClusterImage snapshot) -> isNewer(at, snapshot) ? Optional.of(new ImageFollower(at, snapshot)) : Optional.empty();
+            case OwnerClient.Update.FullImage(long at, ClusterImage snapshot) ->
+                    isNewer(at, snapshot)
+                            ? Optional.of(new ImageFollower(at, snapshot))
+                            : Optional.empty();
             case OwnerClient.Update.Changes(long from, long at, var records) -> {
                 if (at <= position) yield Optional.of(this);
                 yield from == position ? Optional.of(withRecords(at, records)) : Optional.empty();
@@ -24,9 +33,14 @@ record ImageFollower(long position, ClusterImage image) {
         };
     }
 
-    /** Returns whether this image already includes some, but not all, of the update, because another owner delivered that part first. */
+    /**
+     * Returns whether this image already includes some, but not all, of the update, because another
+     * owner delivered that part first.
+     */
     boolean partlyIncludes(OwnerClient.Update update) {
-        return update instanceof OwnerClient.Update.Changes(long from, long at, var _) && from < position && position < at;
+        return update instanceof OwnerClient.Update.Changes(long from, long at, var _)
+                && from < position
+                && position < at;
     }
 
     private ImageFollower withRecords(long at, List<MetadataRecord> records) {

@@ -5,9 +5,13 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.Deadline;
+
 import java.util.List;
 
-/** The coordinator's access to the cluster metadata. Images are ordered by meta epoch and never move backward. Thread-safe. Blocking methods return by their deadline. */
+/**
+ * The coordinator's access to the cluster metadata. Images are ordered by meta epoch and never move
+ * backward. Thread-safe. Blocking methods return by their deadline.
+ */
 public interface MetadataAuthority extends AutoCloseable {
 
     /** Returns the latest local image, which may be stale. Never blocks. */
@@ -21,7 +25,8 @@ public interface MetadataAuthority extends AutoCloseable {
     ClusterImage awaitNewer(ClusterImage known, Deadline deadline);
 
     /**
-     * Waits for any change, including lease and coordinator changes, which do not increase the meta epoch.
+     * Waits for any change, including lease and coordinator changes, which do not increase the meta
+     * epoch.
      *
      * @param known an image returned by {@link #image}
      * @return the latest image, which is still {@code known} if the deadline passed first
@@ -38,7 +43,8 @@ public interface MetadataAuthority extends AutoCloseable {
     /**
      * Proposes a command. On return, the change is durable and visible in {@link #image}.
      *
-     * @throws LynseException the rejection; Unavailable if the command was certainly not applied; OutcomeUnknown if it may have been
+     * @throws LynseException the rejection; Unavailable if the command was certainly not applied;
+     *     OutcomeUnknown if it may have been
      */
     Accepted propose(Command command, Deadline deadline);
 
@@ -53,7 +59,10 @@ public interface MetadataAuthority extends AutoCloseable {
         }
     }
 
-    /** Returns the addresses of the metadata owners as {@code http://host:port}, to which primaries send their requests. Empty if there are none. */
+    /**
+     * Returns the addresses of the metadata owners as {@code http://host:port}, to which primaries
+     * send their requests. Empty if there are none.
+     */
     List<String> owners();
 
     /** Returns the health of the metadata owners. Never blocks. */

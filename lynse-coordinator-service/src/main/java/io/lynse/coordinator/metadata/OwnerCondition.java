@@ -2,12 +2,17 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.model.cluster.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
-/** The condition of one owner, from comparing the node at its address with the node id in the Raft group. */
+/**
+ * The condition of one owner, from comparing the node at its address with the node id in the Raft
+ * group.
+ */
 sealed interface OwnerCondition {
 
     record Healthy() implements OwnerCondition {}
@@ -20,7 +25,10 @@ sealed interface OwnerCondition {
     /** The expected node responds, but has lost its metadata. */
     record MetadataLost() implements OwnerCondition {}
 
-    /** A different node responds, because the disk was wiped or replaced. It has no metadata, or has already joined the group. */
+    /**
+     * A different node responds, because the disk was wiped or replaced. It has no metadata, or has
+     * already joined the group.
+     */
     record Replaced(OwnerState.Owner replacement, boolean knowsGroup) implements OwnerCondition {}
 
     /** A different node is at the address, and the owner responds at another one. */
@@ -34,20 +42,44 @@ sealed interface OwnerCondition {
      *
      * @param states the state of every responding node, by gRPC address
      */
-    static OwnerCondition of(OwnerState.Owner owner, CommittedOwners current, Map<String, OwnerState> states) {
+    static OwnerCondition of(
+            OwnerState.Owner owner, CommittedOwners current, Map<String, OwnerState> states) {
         OwnerState found = states.get(owner.address());
         if (found == null) return new Unresponsive();
         UUID storedGroup = found.group();
         boolean knowsGroup = current.group().equals(storedGroup);
-        if (storedGroup != null && !knowsGroup) return new Misconfigured("node " + found.node() + " at that address stores the metadata of another Raft group, " + storedGroup);
-        if (found.node().equals(owner.node())) return storedGroup == null ? new MetadataLost() : found.closed() ? new RaftStopped() : new Healthy();
+        if (storedGroup != null && !knowsGroup) {
+            return new Misconfigured(
+                    "node "
+                            + found.node()
+                            + " at that address stores the metadata of another Raft group, "
+                            + storedGroup);
+        }
+        if (found.node().equals(owner.node())) {
+            return storedGroup == null
+                    ? new MetadataLost()
+                    : found.closed() ? new RaftStopped() : new Healthy();
+        }
         Optional<OwnerState.Owner> elsewhere = findAtOtherAddress(owner, current, states);
-        Optional<OwnerState.Owner> other = current.owners().stream().filter(known -> known.node().equals(found.node())).findFirst();
+        Optional<OwnerState.Owner> other =
+                current.owners().stream()
+                        .filter(known -> known.node().equals(found.node()))
+                        .findFirst();
         if (other.isPresent()) {
             boolean alsoAtOwnAddress = found.node().equals(nodeAt(other.get().address(), states));
-            return new Misconfigured(alsoAtOwnAddress
-                    ? "node " + found.node() + " responds both at that address and at " + other.get().address() + ": one of the two runs on a copied data directory. Restart the copy with --adopt-copy"
-                    : "node " + found.node() + " responds at that address, but its own address is " + other.get().address() + ": two owners have swapped addresses. Swap them back");
+            return new Misconfigured(
+                    alsoAtOwnAddress
+                            ? "node "
+                                    + found.node()
+                                    + " responds both at that address and at "
+                                    + other.get().address()
+                                    + ": one of the two runs on a copied data directory. Restart"
+                                    + " the copy with --adopt-copy"
+                            : "node "
+                                    + found.node()
+                                    + " responds at that address, but its own address is "
+                                    + other.get().address()
+                                    + ": two owners have swapped addresses. Swap them back");
         }
         if (elsewhere.isPresent()) return new Moved(elsewhere.get());
         return new Replaced(new OwnerState.Owner(found.node(), owner.address()), knowsGroup);
@@ -58,9 +90,13 @@ sealed interface OwnerCondition {
         return state == null ? null : state.node();
     }
 
-    private static Optional<OwnerState.Owner> findAtOtherAddress(OwnerState.Owner owner, CommittedOwners current, Map<String, OwnerState> states) {
+    private static Optional<OwnerState.Owner> findAtOtherAddress(
+            OwnerState.Owner owner, CommittedOwners current, Map<String, OwnerState> states) {
         return states.entrySet().stream()
-                .filter(entry -> entry.getValue().node().equals(owner.node()) && current.group().equals(entry.getValue().group()))
+                .filter(
+                        entry ->
+                                entry.getValue().node().equals(owner.node())
+                                        && current.group().equals(entry.getValue().group()))
                 .map(entry -> new OwnerState.Owner(owner.node(), entry.getKey()))
                 .findFirst();
     }

@@ -12,6 +12,11 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,11 +28,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Polls all nodes and reports the status of the metadata owners. On the leader, it also applies the repair that {@link OwnerRepairPolicy} proposes. Operator changes go through this class too, so only one change runs at a time. */
+/**
+ * Polls all nodes and reports the status of the metadata owners. On the leader, it also applies the
+ * repair that {@link OwnerRepairPolicy} proposes. Operator changes go through this class too, so
+ * only one change runs at a time.
+ */
 public final class OwnerController implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OwnerController.class);
@@ -47,7 +53,8 @@ public final class OwnerController implements AutoCloseable {
     private volatile boolean closed;
     private volatile @Nullable CommittedOwners lastCommitted;
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
-    private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN; // the last logged status; guarded by changeLock
+    // The last logged status; guarded by changeLock.
+    private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN;
 
     /**
      * Creates the controller.
@@ -55,12 +62,17 @@ public final class OwnerController implements AutoCloseable {
      * @param image supplies the latest local image
      * @param configured the owners in the configuration, which are preferred when one must be added
      * @param others the configured nodes, including those that have not joined a group yet
-     * @param heldLease supplies the current lease epoch, or empty if this coordinator is not the leader
+     * @param heldLease supplies the current lease epoch, or empty if this coordinator is not the
+     *     leader
      * @param interval the poll interval
      */
     public OwnerController(
-            Supplier<ClusterImage> image, List<NodeAddress> configured, List<NodeAddress> others, Function<NodeAddress, OwnerClient> clients,
-            Supplier<Optional<LeaseEpoch>> heldLease, Duration interval) {
+            Supplier<ClusterImage> image,
+            List<NodeAddress> configured,
+            List<NodeAddress> others,
+            Function<NodeAddress, OwnerClient> clients,
+            Supplier<Optional<LeaseEpoch>> heldLease,
+            Duration interval) {
         this.image = image;
         this.configured = List.copyOf(configured);
         this.others = List.copyOf(others);
@@ -81,16 +93,22 @@ public final class OwnerController implements AutoCloseable {
      * Makes the given nodes the metadata owners.
      *
      * @return the status after the change
-     * @throws LynseException InvalidArgument or Conflict if nothing was changed. Unavailable or OutcomeUnknown if the change may be partly applied, in which case a retry resumes it. Also Unavailable if another change runs until the deadline.
+     * @throws LynseException InvalidArgument or Conflict if nothing was changed. Unavailable or
+     *     OutcomeUnknown if the change may be partly applied, in which case a retry resumes it.
+     *     Also Unavailable if another change runs until the deadline.
      */
     public OwnersStatus change(List<NodeAddress> owners, Deadline deadline) {
         requireLease();
         acquireLock(deadline);
         try {
-            LeaseEpoch lease = requireLease(); // the lease may have been lost while waiting for the lock
+            // The lease may have been lost while waiting for the lock.
+            LeaseEpoch lease = requireLease();
             PollResult result = poll();
             CommittedOwners current = result.current();
-            if (current == null) throw new LynseException(new LynseError.Unavailable("no metadata owner responds", CALL_TIMEOUT));
+            if (current == null) {
+                throw new LynseException(
+                        new LynseError.Unavailable("no metadata owner responds", CALL_TIMEOUT));
+            }
             apply(OwnerSelection.of(owners, current, nodes(), result.states()), lease, deadline);
             poll();
             return status;
@@ -100,7 +118,14 @@ public final class OwnerController implements AutoCloseable {
     }
 
     private LeaseEpoch requireLease() {
-        return heldLease.get().orElseThrow(() -> new LynseException(new LynseError.Unavailable("no active coordinator leader is available", CALL_TIMEOUT)));
+        return heldLease
+                .get()
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        new LynseError.Unavailable(
+                                                "no active coordinator leader is available",
+                                                CALL_TIMEOUT)));
     }
 
     /** Acquires the change lock, or fails at the deadline. */
@@ -110,7 +135,9 @@ public final class OwnerController implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
-        throw new LynseException(new LynseError.Unavailable("another change of the metadata owners is in progress", CALL_TIMEOUT));
+        throw new LynseException(
+                new LynseError.Unavailable(
+                        "another change of the metadata owners is in progress", CALL_TIMEOUT));
     }
 
     private void run() {
@@ -122,7 +149,9 @@ public final class OwnerController implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             } catch (LynseException failed) {
-                log.atWarn().addKeyValue("reason", failed.error().message()).log("failed to repair the metadata owners; will retry");
+                log.atWarn()
+                        .addKeyValue("reason", failed.error().message())
+                        .log("failed to repair the metadata owners; will retry");
             } catch (RuntimeException failed) {
                 // This thread must survive, or a lost disk would go unreported and unrepaired.
                 log.atError().setCause(failed).log("unexpected error in metadata owner controller");
@@ -132,10 +161,14 @@ public final class OwnerController implements AutoCloseable {
 
     private void pollAndRepair() {
         try {
-            Optional<LeaseEpoch> lease = heldLease.get(); // read before polling, so that an observation is never acted on in a later lease epoch
+            // Read before polling, so that an observation is never acted on in a later lease epoch.
+            Optional<LeaseEpoch> lease = heldLease.get();
             OwnerChange change = poll().finding().change();
             if (change == null || lease.isEmpty()) return;
-            log.atWarn().addKeyValue("owners", change.expected()).addKeyValue("next", change.wanted()).log("repairing the metadata owners");
+            log.atWarn()
+                    .addKeyValue("owners", change.expected())
+                    .addKeyValue("next", change.wanted())
+                    .log("repairing the metadata owners");
             apply(change, lease.get(), Deadline.after(CHANGE_TIMEOUT));
             poll();
         } finally {
@@ -143,19 +176,44 @@ public final class OwnerController implements AutoCloseable {
         }
     }
 
-    private record PollResult(@Nullable CommittedOwners current, Map<String, OwnerState> states, OwnerRepairPolicy.Diagnosis finding) {}
+    private record PollResult(
+            @Nullable CommittedOwners current,
+            Map<String, OwnerState> states,
+            OwnerRepairPolicy.Diagnosis finding) {}
 
     private PollResult poll() {
         Set<NodeAddress> nodes = nodes();
         Map<String, OwnerState> states = query(nodes);
-        CommittedOwners current = CommittedOwners.newest(image.get().clusterId(), states.values()).orElse(lastCommitted);
+        CommittedOwners current =
+                CommittedOwners.newest(image.get().clusterId(), states.values())
+                        .orElse(lastCommitted);
         if (current == null) {
-            status = new OwnersStatus(List.of(), List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "no metadata owner responds")), List.of());
-            return new PollResult(null, states, new OwnerRepairPolicy.Diagnosis(status.problems(), null));
+            status =
+                    new OwnersStatus(
+                            List.of(),
+                            List.of(
+                                    new Problem(
+                                            ProblemCode.METADATA_NO_QUORUM,
+                                            "no metadata owner responds")),
+                            List.of());
+            return new PollResult(
+                    null, states, new OwnerRepairPolicy.Diagnosis(status.problems(), null));
         }
         lastCommitted = current;
-        OwnerRepairPolicy.Diagnosis finding = OwnerRepairPolicy.decide(current, states, nodes.stream().map(NodeAddress::grpcAddress).toList());
-        status = OwnersStatus.of(current, finding.problems(), states, configured, address -> nodes.stream().filter(node -> node.grpcAddress().equals(address)).findFirst().orElse(null));
+        OwnerRepairPolicy.Diagnosis finding =
+                OwnerRepairPolicy.decide(
+                        current, states, nodes.stream().map(NodeAddress::grpcAddress).toList());
+        status =
+                OwnersStatus.of(
+                        current,
+                        finding.problems(),
+                        states,
+                        configured,
+                        address ->
+                                nodes.stream()
+                                        .filter(node -> node.grpcAddress().equals(address))
+                                        .findFirst()
+                                        .orElse(null));
         logChanges(status);
         return new PollResult(current, states, finding);
     }
@@ -164,8 +222,15 @@ public final class OwnerController implements AutoCloseable {
         OwnersStatus before = loggedStatus;
         loggedStatus = current;
         if (!current.problems().equals(before.problems())) {
-            if (current.isDegraded()) log.atWarn().addKeyValue("reasons", current.problems().stream().map(Problem::message).toList()).log("cluster metadata is degraded");
-            else log.atInfo().log("all metadata owners are healthy again");
+            if (current.isDegraded()) {
+                log.atWarn()
+                        .addKeyValue(
+                                "reasons",
+                                current.problems().stream().map(Problem::message).toList())
+                        .log("cluster metadata is degraded");
+            } else {
+                log.atInfo().log("all metadata owners are healthy again");
+            }
         }
         if (!current.warnings().equals(before.warnings())) current.warnings().forEach(log::warn);
     }
@@ -173,17 +238,23 @@ public final class OwnerController implements AutoCloseable {
     private Set<NodeAddress> nodes() {
         var nodes = new LinkedHashSet<>(configured);
         nodes.addAll(others);
-        image.get().groups().values().stream().flatMap(group -> group.members().stream()).map(MemberImage::uri).map(NodeAddress::parse).forEach(nodes::add);
+        image.get().groups().values().stream()
+                .flatMap(group -> group.members().stream())
+                .map(MemberImage::uri)
+                .map(NodeAddress::parse)
+                .forEach(nodes::add);
         return nodes;
     }
 
     private Map<String, OwnerState> query(Set<NodeAddress> nodes) {
         Deadline deadline = Deadline.after(CALL_TIMEOUT);
-        Map<NodeAddress, @Nullable OwnerState> responses = FanOut.callAll(nodes, node -> query(node, deadline));
+        Map<NodeAddress, @Nullable OwnerState> responses =
+                FanOut.callAll(nodes, node -> query(node, deadline));
         var states = new LinkedHashMap<String, OwnerState>();
-        responses.forEach((node, state) -> {
-            if (state != null) states.put(node.grpcAddress(), state);
-        });
+        responses.forEach(
+                (node, state) -> {
+                    if (state != null) states.put(node.grpcAddress(), state);
+                });
         return states;
     }
 
@@ -197,25 +268,44 @@ public final class OwnerController implements AutoCloseable {
 
     private void apply(OwnerChange change, LeaseEpoch lease, Deadline deadline) {
         Set<NodeAddress> nodes = nodes();
-        for (OwnerState.Owner newOwner : change.joining()) clientFor(newOwner, nodes).join(change.group(), List.of(), deadline.atMost(CALL_TIMEOUT));
+        for (OwnerState.Owner newOwner : change.joining()) {
+            clientFor(newOwner, nodes)
+                    .join(change.group(), List.of(), deadline.atMost(CALL_TIMEOUT));
+        }
         LynseException failed = null;
         for (OwnerState.Owner owner : change.recipients()) {
             try {
                 clientFor(owner, nodes).change(change.expected(), change.wanted(), lease, deadline);
                 return;
             } catch (LynseException next) {
-                // A later owner may see the change half applied. Report the first error, unless the change may still complete.
+                // A later owner may see the change half applied. Report the first error, unless the
+                // change may still complete.
                 if (next.error() instanceof LynseError.OutcomeUnknown) throw next;
-                if (!(next.error() instanceof LynseError.Unavailable)) throw failed != null ? failed : next;
+                if (!(next.error() instanceof LynseError.Unavailable)) {
+                    throw failed != null ? failed : next;
+                }
                 if (failed == null) failed = next;
             }
         }
-        throw failed != null ? failed : new LynseException(new LynseError.Unavailable("no metadata owner is known", CALL_TIMEOUT));
+        throw failed != null
+                ? failed
+                : new LynseException(
+                        new LynseError.Unavailable("no metadata owner is known", CALL_TIMEOUT));
     }
 
     private OwnerClient clientFor(OwnerState.Owner owner, Set<NodeAddress> nodes) {
-        return nodes.stream().filter(node -> node.grpcAddress().equals(owner.address())).findFirst().map(clients)
-                .orElseThrow(() -> new LynseException(new LynseError.Unavailable("the metadata owner at " + owner.address() + " is not a known node of this cluster", CALL_TIMEOUT)));
+        return nodes.stream()
+                .filter(node -> node.grpcAddress().equals(owner.address()))
+                .findFirst()
+                .map(clients)
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        new LynseError.Unavailable(
+                                                "the metadata owner at "
+                                                        + owner.address()
+                                                        + " is not a known node of this cluster",
+                                                CALL_TIMEOUT)));
     }
 
     @Override

@@ -8,6 +8,11 @@ import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,11 +22,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Discovers the metadata owners when a coordinator starts, and forms their Raft group if the cluster is new. */
+/**
+ * Discovers the metadata owners when a coordinator starts, and forms their Raft group if the
+ * cluster is new.
+ */
 public final class OwnerDiscovery {
 
     private static final Logger log = LoggerFactory.getLogger(OwnerDiscovery.class);
@@ -41,7 +46,11 @@ public final class OwnerDiscovery {
      * @param wanted the owners to use if a new cluster is formed
      * @param proposer 16 random bytes that identify this process
      */
-    public OwnerDiscovery(ClusterConfig cluster, List<NodeAddress> wanted, byte[] proposer, Function<NodeAddress, OwnerClient> clients) {
+    public OwnerDiscovery(
+            ClusterConfig cluster,
+            List<NodeAddress> wanted,
+            byte[] proposer,
+            Function<NodeAddress, OwnerClient> clients) {
         this.cluster = cluster;
         this.wanted = List.copyOf(wanted);
         this.proposer = proposer.clone();
@@ -54,129 +63,223 @@ public final class OwnerDiscovery {
     }
 
     /**
-     * Connects to the cluster's metadata. With a valid cache, this does not wait for unreachable owners.
+     * Connects to the cluster's metadata. With a valid cache, this does not wait for unreachable
+     * owners.
      *
      * @param cache the cache file, which the returned authority owns
-     * @param deadline how long to wait for the owners; a round of queries in progress still completes
-     * @throws ConfigException if the owners cannot be found or formed; the message has the nodes' responses and the remedy
+     * @param deadline how long to wait for the owners; a round of queries in progress still
+     *     completes
+     * @throws ConfigException if the owners cannot be found or formed; the message has the nodes'
+     *     responses and the remedy
      */
     public RaftMetadataAuthority connect(StateFile cache, Deadline deadline) {
         StateFile.Content content = cache.read();
-        ClusterImage cached = content instanceof StateFile.Content.Image(ClusterImage image) ? image : null;
-        String corruption = content instanceof StateFile.Content.Corrupt(String detail) ? "the cluster state " + cache.path() + " is corrupt (" + detail + ")" : null;
-        if (corruption != null) log.atWarn().addKeyValue("reason", corruption).log("metadata cache is corrupt; rebuilding it from the metadata owners");
+        ClusterImage cached =
+                content instanceof StateFile.Content.Image(ClusterImage image) ? image : null;
+        String corruption =
+                content instanceof StateFile.Content.Corrupt(String detail)
+                        ? "the cluster state " + cache.path() + " is corrupt (" + detail + ")"
+                        : null;
+        if (corruption != null) {
+            log.atWarn()
+                    .addKeyValue("reason", corruption)
+                    .log("metadata cache is corrupt; rebuilding it from the metadata owners");
+        }
         String cachedClusterId = cached == null ? null : cached.clusterId();
         Round last = null;
         while (true) {
             OwnerSurvey survey = OwnerSurvey.of(nodes, clients, CALL_TIMEOUT);
-            FormationDecision formation = FormationPolicy.decide(wanted, survey.states(), cachedClusterId);
+            FormationDecision formation =
+                    FormationPolicy.decide(wanted, survey.states(), cachedClusterId);
             var round = new Round(formation, survey.failures());
             boolean changed = !round.equals(last);
             boolean isStable = last != null && last.formation().equals(formation);
             last = round;
             switch (formation) {
                 case FormationDecision.Follow(String clusterId, var owners) -> {
-                    if (changed) log.atInfo().addKeyValue("cluster", clusterId).addKeyValue("owners", owners).log("following the metadata owners");
+                    if (changed) {
+                        log.atInfo()
+                                .addKeyValue("cluster", clusterId)
+                                .addKeyValue("owners", owners)
+                                .log("following the metadata owners");
+                    }
                     if (cached != null) requireNoRollback(cached, owners, survey, cache, deadline);
-                    ImageFollower first = cached == null ? read(owners, deadline) : new ImageFollower(0, cached);
+                    ImageFollower first =
+                            cached == null ? read(owners, deadline) : new ImageFollower(0, cached);
                     if (first != null) return follow(owners, requireSameCluster(first), cache);
                 }
-                case FormationDecision.Form _, FormationDecision.Seed _ when corruption != null -> throw new ConfigException(corruption + ". The file shows that a cluster existed, but no configured node"
-                        + " stores its metadata: bring the metadata owners back, or delete the file to form a new cluster on empty nodes");
+                case FormationDecision.Form _, FormationDecision.Seed _ when corruption != null ->
+                        throw new ConfigException(
+                                corruption
+                                        + ". The file shows that a cluster existed, but no"
+                                        + " configured node stores its metadata: bring the metadata"
+                                        + " owners back, or delete the file to form a new cluster"
+                                        + " on empty nodes");
                 case FormationDecision.Form _ when cluster.isNone() -> {
                     if (isStable || deadline.passed()) {
-                        throw new ConfigException("no cluster was found: " + wanted + " store no metadata. Set --metadata-owners to the owners of an existing cluster;"
-                                + " a new cluster can only be formed with --cluster-config FILE, which lists its shard groups");
+                        throw new ConfigException(
+                                "no cluster was found: "
+                                        + wanted
+                                        + " store no metadata. Set --metadata-owners to the owners"
+                                        + " of an existing cluster; a new cluster can only be"
+                                        + " formed with --cluster-config FILE, which lists its"
+                                        + " shard groups");
                     }
                 }
                 // A coordinator that has a configuration will complete the formation.
                 case FormationDecision.Seed _ when cluster.isNone() -> {}
-                case FormationDecision.Form(UUID group, var owners) -> form(group, members(owners, survey.states()), owners, owners, deadline);
-                case FormationDecision.Seed(UUID group, var owners, var responded, var missing) -> form(group, owners, responded, missing, deadline);
+                case FormationDecision.Form(UUID group, var owners) ->
+                        form(group, members(owners, survey.states()), owners, owners, deadline);
+                case FormationDecision.Seed(UUID group, var owners, var responded, var missing) ->
+                        form(group, owners, responded, missing, deadline);
                 case FormationDecision.Wait(var pending) -> {
                     if (cached != null) {
-                        log.atWarn().addKeyValue("unheard", survey.describePending(pending)).log("no metadata owner responded; serving reads and writes from the cached metadata");
+                        log.atWarn()
+                                .addKeyValue("unheard", survey.describePending(pending))
+                                .log(
+                                        "no metadata owner responded; serving reads and writes from"
+                                                + " the cached metadata");
                         return follow(wanted, new ImageFollower(0, cached), cache);
                     }
-                    String prefix = corruption != null ? corruption + ", and" : cluster.isNone() ? "no cluster was found, and" : "a new cluster cannot be formed, because";
-                    if (changed) log.atWarn().addKeyValue("unheard", survey.describePending(pending)).log("waiting for all configured nodes to respond");
+                    String prefix =
+                            corruption != null
+                                    ? corruption + ", and"
+                                    : cluster.isNone()
+                                            ? "no cluster was found, and"
+                                            : "a new cluster cannot be formed, because";
+                    if (changed) {
+                        log.atWarn()
+                                .addKeyValue("unheard", survey.describePending(pending))
+                                .log("waiting for all configured nodes to respond");
+                    }
                     if (deadline.passed()) {
-                        throw new ConfigException(prefix + " some configured nodes did not respond: " + survey.describePending(pending) + "; make them reachable, or correct "
-                                + (cluster.isNone() ? "--metadata-owners" : "--cluster-config"));
+                        throw new ConfigException(
+                                prefix
+                                        + " some configured nodes did not respond: "
+                                        + survey.describePending(pending)
+                                        + "; make them reachable, or correct "
+                                        + (cluster.isNone()
+                                                ? "--metadata-owners"
+                                                : "--cluster-config"));
                     }
                 }
                 case FormationDecision.Fail(String reason) -> {
-                    // Fail only after two identical decisions, because another coordinator may have formed the cluster during the survey.
+                    // Fail only after two identical decisions, because another coordinator may have
+                    // formed the cluster during the survey.
                     if (isStable || deadline.passed()) throw new ConfigException(reason);
                 }
             }
-            if (deadline.passed()) throw new ConfigException("the metadata owners did not become ready in time: " + survey.describe()
-                    + "; a majority of them must be running and able to reach each other. If their data is permanently lost, recover from a coordinator's cache with " + MetadataRecovery.COMMAND);
+            if (deadline.passed()) {
+                throw new ConfigException(
+                        "the metadata owners did not become ready in time: "
+                                + survey.describe()
+                                + "; a majority of them must be running and able to reach each"
+                                + " other. If their data is permanently lost, recover from a"
+                                + " coordinator's cache with "
+                                + MetadataRecovery.COMMAND);
+            }
             sleep();
         }
     }
 
-    /** Rejects a cluster that has no member in this coordinator's configuration. It is a different cluster that shares an owner by mistake. */
+    /**
+     * Rejects a cluster that has no member in this coordinator's configuration. It is a different
+     * cluster that shares an owner by mistake.
+     */
     private ImageFollower requireSameCluster(ImageFollower found) {
-        String mismatch = cluster.isNone() ? null : FormationPolicy.clusterMismatch(found.image(), cluster);
+        String mismatch =
+                cluster.isNone() ? null : FormationPolicy.clusterMismatch(found.image(), cluster);
         if (mismatch != null) throw new ConfigException(mismatch);
         return found;
     }
 
-    /** Fails if the owners' metadata is older than the cache. One owner may lag, but a quorum may not. If no quorum responds, the cache is trusted. */
-    private void requireNoRollback(ClusterImage cached, List<NodeAddress> owners, OwnerSurvey survey, StateFile cache, Deadline deadline) {
+    /**
+     * Fails if the owners' metadata is older than the cache. One owner may lag, but a quorum may
+     * not. If no quorum responds, the cache is trusted.
+     */
+    private void requireNoRollback(
+            ClusterImage cached,
+            List<NodeAddress> owners,
+            OwnerSurvey survey,
+            StateFile cache,
+            Deadline deadline) {
         for (NodeAddress owner : owners) {
             OwnerState state = survey.states().get(owner);
             if (state != null && state.metaEpoch() >= cached.metaEpoch()) return;
         }
         ImageFollower confirmed = read(owners, deadline);
         if (confirmed == null) return;
-        RollbackDetector.detect(cached, confirmed.image(), cache.path()).ifPresent(rollback -> {
-            throw new ConfigException(rollback);
-        });
+        RollbackDetector.detect(cached, confirmed.image(), cache.path())
+                .ifPresent(
+                        rollback -> {
+                            throw new ConfigException(rollback);
+                        });
     }
 
     private record Round(FormationDecision formation, Map<NodeAddress, String> failures) {}
 
-    private RaftMetadataAuthority follow(List<NodeAddress> owners, ImageFollower first, StateFile cache) {
+    private RaftMetadataAuthority follow(
+            List<NodeAddress> owners, ImageFollower first, StateFile cache) {
         return new RaftMetadataAuthority(owners, nodes, first, proposer, clients, cache);
     }
 
     private @Nullable ImageFollower read(List<NodeAddress> owners, Deadline deadline) {
         for (NodeAddress owner : owners) {
             try {
-                OwnerClient.ReadResult held = clients.apply(owner).read(deadline.atMost(CALL_TIMEOUT));
+                OwnerClient.ReadResult held =
+                        clients.apply(owner).read(deadline.atMost(CALL_TIMEOUT));
                 if (held.image() != null) return new ImageFollower(held.position(), held.image());
             } catch (LynseException failed) {
-                log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", failed.error().message()).log("failed to read the cluster metadata from an owner");
+                log.atInfo()
+                        .addKeyValue("owner", owner)
+                        .addKeyValue("reason", failed.error().message())
+                        .log("failed to read the cluster metadata from an owner");
             }
         }
         return null;
     }
 
-    private static List<OwnerState.Owner> members(List<NodeAddress> owners, Map<NodeAddress, @Nullable OwnerState> states) {
+    private static List<OwnerState.Owner> members(
+            List<NodeAddress> owners, Map<NodeAddress, @Nullable OwnerState> states) {
         var members = new ArrayList<OwnerState.Owner>();
         for (NodeAddress owner : owners) {
-            members.add(new OwnerState.Owner(Objects.requireNonNull(states.get(owner)).node(), owner.grpcAddress()));
+            members.add(
+                    new OwnerState.Owner(
+                            Objects.requireNonNull(states.get(owner)).node(), owner.grpcAddress()));
         }
         return members;
     }
 
     /**
-     * Forms the Raft group and proposes the initial image. Every step is idempotent, and the next round retries a failure. All owners must receive the same membership, or two quorums could form.
+     * Forms the Raft group and proposes the initial image. Every step is idempotent, and the next
+     * round retries a failure. All owners must receive the same membership, or two quorums could
+     * form.
      *
      * @param members the full membership, including unresponsive owners
      * @param responded the owners that responded
      * @param missing the responding owners that have not joined yet
      */
-    private void form(UUID group, List<OwnerState.Owner> members, List<NodeAddress> responded, List<NodeAddress> missing, Deadline deadline) {
+    private void form(
+            UUID group,
+            List<OwnerState.Owner> members,
+            List<NodeAddress> responded,
+            List<NodeAddress> missing,
+            Deadline deadline) {
         try {
-            for (NodeAddress owner : missing) clients.apply(owner).join(group, members, deadline.atMost(CALL_TIMEOUT));
+            for (NodeAddress owner : missing) {
+                clients.apply(owner).join(group, members, deadline.atMost(CALL_TIMEOUT));
+            }
             var id = new OwnerClient.ProposalId(proposer, Long.MAX_VALUE - proposals++);
-            clients.apply(responded.getFirst()).form(id, cluster.firstImage(UUID.randomUUID().toString()), deadline.atMost(CALL_TIMEOUT));
+            clients.apply(responded.getFirst())
+                    .form(
+                            id,
+                            cluster.firstImage(UUID.randomUUID().toString()),
+                            deadline.atMost(CALL_TIMEOUT));
             log.atInfo().addKeyValue("owners", members).log("cluster formed");
         } catch (LynseException failed) {
-            log.atInfo().addKeyValue("reason", failed.error().message()).log("cluster formation is not complete yet; will retry");
+            log.atInfo()
+                    .addKeyValue("reason", failed.error().message())
+                    .log("cluster formation is not complete yet; will retry");
         }
     }
 
@@ -185,7 +288,8 @@ public final class OwnerDiscovery {
             Thread.sleep(RETRY_INTERVAL);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new ConfigException("stopped while the owners of the cluster's metadata were looked for");
+            throw new ConfigException(
+                    "stopped while the owners of the cluster's metadata were looked for");
         }
     }
 }

@@ -6,6 +6,9 @@ import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The owner states that a set of nodes reported.
@@ -22,16 +24,22 @@ import org.jspecify.annotations.Nullable;
  * @param states the state of each node, or null if it did not respond
  * @param failures the error of each node that did not respond
  */
-record OwnerSurvey(Map<NodeAddress, @Nullable OwnerState> states, Map<NodeAddress, String> failures) {
+record OwnerSurvey(
+        Map<NodeAddress, @Nullable OwnerState> states, Map<NodeAddress, String> failures) {
 
-    static OwnerSurvey of(Collection<NodeAddress> nodes, Function<NodeAddress, OwnerClient> clients, Duration timeout) {
+    static OwnerSurvey of(
+            Collection<NodeAddress> nodes,
+            Function<NodeAddress, OwnerClient> clients,
+            Duration timeout) {
         Deadline deadline = Deadline.after(timeout);
         var failures = new ConcurrentHashMap<NodeAddress, String>();
-        Map<NodeAddress, @Nullable OwnerState> states = FanOut.callAll(nodes, node -> query(clients.apply(node), failures, deadline));
+        Map<NodeAddress, @Nullable OwnerState> states =
+                FanOut.callAll(nodes, node -> query(clients.apply(node), failures, deadline));
         return new OwnerSurvey(states, failures);
     }
 
-    private static @Nullable OwnerState query(OwnerClient node, Map<NodeAddress, String> failures, Deadline deadline) {
+    private static @Nullable OwnerState query(
+            OwnerClient node, Map<NodeAddress, String> failures, Deadline deadline) {
         try {
             return node.describe(deadline);
         } catch (LynseException failure) {
@@ -41,14 +49,23 @@ record OwnerSurvey(Map<NodeAddress, @Nullable OwnerState> states, Map<NodeAddres
     }
 
     String describePending(List<NodeAddress> pending) {
-        return pending.stream().map(node -> failures.getOrDefault(node, node + " has not loaded the metadata yet")).collect(Collectors.joining("; "));
+        return pending.stream()
+                .map(node -> failures.getOrDefault(node, node + " has not loaded the metadata yet"))
+                .collect(Collectors.joining("; "));
     }
 
     /** Describes every node, for error messages. */
     String describe() {
         var descriptions = new ArrayList<String>();
-        states.forEach((node, state) -> descriptions.add(
-                state == null ? describePending(List.of(node)) : node + (state.group() == null ? " stores no metadata" : " is " + state.role())));
+        states.forEach(
+                (node, state) ->
+                        descriptions.add(
+                                state == null
+                                        ? describePending(List.of(node))
+                                        : node
+                                                + (state.group() == null
+                                                        ? " stores no metadata"
+                                                        : " is " + state.role())));
         return String.join("; ", descriptions);
     }
 }

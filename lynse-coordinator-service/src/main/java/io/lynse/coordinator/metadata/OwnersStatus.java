@@ -5,6 +5,9 @@ import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The status of the metadata owners at the last poll.
@@ -31,7 +33,12 @@ public record OwnersStatus(List<OwnerInfo> owners, List<Problem> problems, List<
      * @param uri the owner's URI, or null if its address matches no node of the cluster
      * @param respondingNode the id of the node that responds at the address, or null if none does
      */
-    public record OwnerInfo(String address, @Nullable String uri, NodeId node, @Nullable NodeId respondingNode, RaftRole role) {}
+    public record OwnerInfo(
+            String address,
+            @Nullable String uri,
+            NodeId node,
+            @Nullable NodeId respondingNode,
+            RaftRole role) {}
 
     public OwnersStatus {
         owners = List.copyOf(owners);
@@ -46,23 +53,44 @@ public record OwnersStatus(List<OwnerInfo> owners, List<Problem> problems, List<
      * @param nodes resolves a gRPC address to a node
      */
     static OwnersStatus of(
-            CommittedOwners current, List<Problem> problems, Map<String, OwnerState> states, List<NodeAddress> configured, Function<String, @Nullable NodeAddress> nodes) {
+            CommittedOwners current,
+            List<Problem> problems,
+            Map<String, OwnerState> states,
+            List<NodeAddress> configured,
+            Function<String, @Nullable NodeAddress> nodes) {
         var infos = new ArrayList<OwnerInfo>();
         for (OwnerState.Owner owner : current.owners()) {
             OwnerState state = states.get(owner.address());
             NodeAddress node = nodes.apply(owner.address());
-            infos.add(new OwnerInfo(owner.address(), node == null ? null : node.uri(), owner.node(), state == null ? null : state.node(), state == null ? RaftRole.NONE : state.role()));
+            infos.add(
+                    new OwnerInfo(
+                            owner.address(),
+                            node == null ? null : node.uri(),
+                            owner.node(),
+                            state == null ? null : state.node(),
+                            state == null ? RaftRole.NONE : state.role()));
         }
         return new OwnersStatus(infos, problems, warnings(current, configured));
     }
 
     private static List<String> warnings(CommittedOwners current, List<NodeAddress> configured) {
         var warnings = new ArrayList<String>();
-        Set<String> committed = current.owners().stream().map(OwnerState.Owner::address).collect(Collectors.toCollection(TreeSet::new));
-        Set<String> listed = configured.stream().map(NodeAddress::grpcAddress).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> committed =
+                current.owners().stream()
+                        .map(OwnerState.Owner::address)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> listed =
+                configured.stream()
+                        .map(NodeAddress::grpcAddress)
+                        .collect(Collectors.toCollection(TreeSet::new));
         if (!listed.equals(committed)) {
-            warnings.add("the metadata owners are " + committed + " (gRPC addresses), but the configuration lists " + listed
-                    + "; the configuration does not affect an existing cluster: use POST /cluster/change-owners to change the owners");
+            warnings.add(
+                    "the metadata owners are "
+                            + committed
+                            + " (gRPC addresses), but the configuration lists "
+                            + listed
+                            + "; the configuration does not affect an existing cluster: use POST"
+                            + " /cluster/change-owners to change the owners");
         }
         return warnings;
     }

@@ -6,6 +6,9 @@ import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The health of the metadata owners, as last seen by this coordinator.
@@ -22,25 +24,35 @@ import org.jspecify.annotations.Nullable;
  * @param followed the owner that the image is being followed from, or null if there is none
  * @param rollback a description of a detected rollback and its remedy, or null if there is none
  */
-public record QuorumHealth(List<Owner> owners, @Nullable NodeAddress followed, @Nullable String rollback) {
+public record QuorumHealth(
+        List<Owner> owners, @Nullable NodeAddress followed, @Nullable String rollback) {
 
     /**
      * The status of one owner.
      *
      * @param node the node id, or null if unknown
-     * @param role leader, follower, candidate or listener; empty if the node did not respond or is no longer an owner
+     * @param role leader, follower, candidate or listener; empty if the node did not respond or is
+     *     no longer an owner
      * @param position the log position that its image reflects
      * @param error why the owner is unhealthy, or null if it is healthy
      * @param lost whether its metadata is gone, so that a restart would not help
      */
-    public record Owner(NodeAddress address, @Nullable NodeId node, RaftRole role, long position, long metaEpoch, @Nullable String error, boolean lost) {
+    public record Owner(
+            NodeAddress address,
+            @Nullable NodeId node,
+            RaftRole role,
+            long position,
+            long metaEpoch,
+            @Nullable String error,
+            boolean lost) {
         public boolean isHealthy() {
             return error == null;
         }
 
         private String describe() {
             if (error == null) return address + " is " + role;
-            return error.startsWith(address.uri()) ? error : address + ": " + error; // a call's error already names the node
+            // A call's error already names the node.
+            return error.startsWith(address.uri()) ? error : address + ": " + error;
         }
     }
 
@@ -68,39 +80,84 @@ public record QuorumHealth(List<Owner> owners, @Nullable NodeAddress followed, @
      * @param nodes the candidates for resolving an owner's gRPC address
      * @param followed the owner being followed, or null
      */
-    static QuorumHealth of(OwnerSurvey survey, List<NodeAddress> known, Collection<NodeAddress> nodes, String clusterId, @Nullable NodeAddress followed) {
-        Optional<OwnerState> newest = survey.states().values().stream()
-                .filter(Objects::nonNull)
-                .filter(state -> clusterId.equals(state.clusterId()) && state.isOwner())
-                .max(Comparator.comparingLong(OwnerState::term).thenComparingLong(OwnerState::applied));
+    static QuorumHealth of(
+            OwnerSurvey survey,
+            List<NodeAddress> known,
+            Collection<NodeAddress> nodes,
+            String clusterId,
+            @Nullable NodeAddress followed) {
+        Optional<OwnerState> newest =
+                survey.states().values().stream()
+                        .filter(Objects::nonNull)
+                        .filter(state -> clusterId.equals(state.clusterId()) && state.isOwner())
+                        .max(
+                                Comparator.comparingLong(OwnerState::term)
+                                        .thenComparingLong(OwnerState::applied));
         var owners = new ArrayList<Owner>();
         if (newest.isEmpty()) {
             for (NodeAddress address : known) owners.add(owner(address, null, survey, clusterId));
         } else {
-            for (OwnerState.Owner owner : newest.get().owners()) owners.add(owner(address(owner, nodes), owner.node(), survey, clusterId));
+            for (OwnerState.Owner owner : newest.get().owners()) {
+                owners.add(owner(address(owner, nodes), owner.node(), survey, clusterId));
+            }
         }
         return new QuorumHealth(owners, followed);
     }
 
     private static NodeAddress address(OwnerState.Owner owner, Collection<NodeAddress> nodes) {
-        return nodes.stream().filter(node -> owner.address().equals(node.grpcAddress())).findFirst()
-                .orElseGet(() -> NodeAddress.ofGrpc(owner.address(), nodes.stream().anyMatch(NodeAddress::secure))); // all nodes use TLS, or none
+        return nodes.stream()
+                .filter(node -> owner.address().equals(node.grpcAddress()))
+                .findFirst()
+                // All nodes use TLS, or none.
+                .orElseGet(
+                        () ->
+                                NodeAddress.ofGrpc(
+                                        owner.address(),
+                                        nodes.stream().anyMatch(NodeAddress::secure)));
     }
 
-    private static Owner owner(NodeAddress address, @Nullable NodeId node, OwnerSurvey survey, String clusterId) {
+    private static Owner owner(
+            NodeAddress address, @Nullable NodeId node, OwnerSurvey survey, String clusterId) {
         OwnerState state = survey.states().get(address);
-        if (state == null) return new Owner(address, node, RaftRole.NONE, 0, 0, survey.failures().getOrDefault(address, "not queried yet"), false);
+        if (state == null) {
+            return new Owner(
+                    address,
+                    node,
+                    RaftRole.NONE,
+                    0,
+                    0,
+                    survey.failures().getOrDefault(address, "not queried yet"),
+                    false);
+        }
         NodeId owner = node == null ? state.node() : node;
         // The owner's data directory may have moved to another node's address.
-        boolean lost = survey.states().values().stream().noneMatch(other -> other != null && other.node().equals(owner) && other.group() != null);
-        return new Owner(address, owner, state.role(), state.applied(), state.metaEpoch(), error(state, node, clusterId), lost);
+        boolean lost =
+                survey.states().values().stream()
+                        .noneMatch(
+                                other ->
+                                        other != null
+                                                && other.node().equals(owner)
+                                                && other.group() != null);
+        return new Owner(
+                address,
+                owner,
+                state.role(),
+                state.applied(),
+                state.metaEpoch(),
+                error(state, node, clusterId),
+                lost);
     }
 
-    private static @Nullable String error(OwnerState state, @Nullable NodeId node, String clusterId) {
-        if (node != null && !state.node().equals(node)) return "a different data directory is at this address, with node id " + state.node();
+    private static @Nullable String error(
+            OwnerState state, @Nullable NodeId node, String clusterId) {
+        if (node != null && !state.node().equals(node)) {
+            return "a different data directory is at this address, with node id " + state.node();
+        }
         if (state.group() == null) return "the node stores no metadata";
         if (state.clusterId() == null) return "the node has not loaded the metadata yet";
-        if (!state.clusterId().equals(clusterId)) return "the node stores the metadata of cluster " + state.clusterId();
+        if (!state.clusterId().equals(clusterId)) {
+            return "the node stores the metadata of cluster " + state.clusterId();
+        }
         if (state.closed()) return "Raft has stopped on this node; restart it";
         return state.leader() == null ? "the node has no Raft leader" : null;
     }
@@ -109,11 +166,18 @@ public record QuorumHealth(List<Owner> owners, @Nullable NodeAddress followed, @
         return owners.stream().map(Owner::address).toList();
     }
 
-    /** Returns the owners in the order to call them: healthy ones first, starting with the followed one. A hung owner would delay the caller for a full timeout. */
+    /**
+     * Returns the owners in the order to call them: healthy ones first, starting with the followed
+     * one. A hung owner would delay the caller for a full timeout.
+     */
     List<NodeAddress> inCallOrder() {
         return owners.stream()
-                .sorted(Comparator.comparing(Owner::isHealthy).reversed().thenComparing(owner -> !owner.address().equals(followed)))
-                .map(Owner::address).toList();
+                .sorted(
+                        Comparator.comparing(Owner::isHealthy)
+                                .reversed()
+                                .thenComparing(owner -> !owner.address().equals(followed)))
+                .map(Owner::address)
+                .toList();
     }
 
     public boolean isReplicated() {
@@ -128,40 +192,77 @@ public record QuorumHealth(List<Owner> owners, @Nullable NodeAddress followed, @
         return owners.size() / 2 + 1;
     }
 
-    /** Returns whether the owners have a quorum. One owner that has a leader proves it, even if this coordinator cannot reach the others. Without a majority, the leader steps down and its followers time out within a second. */
+    /**
+     * Returns whether the owners have a quorum. One owner that has a leader proves it, even if this
+     * coordinator cannot reach the others. Without a majority, the leader steps down and its
+     * followers time out within a second.
+     */
     public boolean hasQuorum() {
         return owners.stream().anyMatch(Owner::isHealthy);
     }
 
-    /** Returns whether too few owners still have their data, so that starting the others would not restore a quorum. */
+    /**
+     * Returns whether too few owners still have their data, so that starting the others would not
+     * restore a quorum.
+     */
     private boolean hasLostMajority() {
         return owners.stream().filter(owner -> !owner.lost()).count() < quorum();
     }
 
-    /** Returns the problems of the Raft group as a whole, for operators. A single owner counts as a problem. */
+    /**
+     * Returns the problems of the Raft group as a whole, for operators. A single owner counts as a
+     * problem.
+     */
     public List<Problem> problems() {
         if (!hasQuorum()) {
-            return List.of(new Problem(ProblemCode.METADATA_NO_QUORUM, "the cluster metadata cannot be changed: the metadata owners have no quorum (" + quorum() + " of " + owners.size() + " are required);"
-                    + " failover is blocked until they do"));
+            return List.of(
+                    new Problem(
+                            ProblemCode.METADATA_NO_QUORUM,
+                            "the cluster metadata cannot be changed: the metadata owners have no"
+                                    + " quorum ("
+                                    + quorum()
+                                    + " of "
+                                    + owners.size()
+                                    + " are required);"
+                                    + " failover is blocked until they do"));
         }
         var problems = new ArrayList<Problem>();
         if (rollback != null) problems.add(new Problem(ProblemCode.METADATA_ROLLED_BACK, rollback));
-        if (!isReplicated()) problems.add(new Problem(ProblemCode.METADATA_NOT_REPLICATED, "the only metadata owner is " + owners.getFirst().address() + ": failover is impossible while it is down; configure three owners"));
+        if (!isReplicated()) {
+            problems.add(
+                    new Problem(
+                            ProblemCode.METADATA_NOT_REPLICATED,
+                            "the only metadata owner is "
+                                    + owners.getFirst().address()
+                                    + ": failover is impossible while it is down; configure three"
+                                    + " owners"));
+        }
         return problems;
     }
 
     /** Returns why the local image may be stale, or empty if there is a quorum. */
     public Optional<String> staleImageReason() {
         if (owners.isEmpty() || hasQuorum()) return Optional.empty();
-        return Optional.of("the metadata owners have no quorum, so this coordinator's metadata may be stale");
+        return Optional.of(
+                "the metadata owners have no quorum, so this coordinator's metadata may be stale");
     }
 
-    /** Returns the message for a missing quorum, with each owner's state, the impact and the remedy. */
+    /**
+     * Returns the message for a missing quorum, with each owner's state, the impact and the remedy.
+     */
     String noQuorumMessage() {
         var states = new ArrayList<String>();
         for (Owner owner : owners) states.add(owner.describe());
-        return "the metadata owners have no quorum (" + String.join("; ", states) + "). Reads and writes of known collections continue;"
-                + " databases, collections and primaries cannot be changed until " + quorum() + " of " + owners.size() + " owners are running and can reach each other"
-                + (hasLostMajority() ? ". " + MetadataRecovery.LOST_QUORUM_ADVICE : ": start the missing owners");
+        return "the metadata owners have no quorum ("
+                + String.join("; ", states)
+                + "). Reads and writes of known collections continue;"
+                + " databases, collections and primaries cannot be changed until "
+                + quorum()
+                + " of "
+                + owners.size()
+                + " owners are running and can reach each other"
+                + (hasLostMajority()
+                        ? ". " + MetadataRecovery.LOST_QUORUM_ADVICE
+                        : ": start the missing owners");
     }
 }

@@ -3,6 +3,11 @@ package io.lynse.coordinator.metadata;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,14 +15,12 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the membership and health of the metadata owners.
  *
- * <p>It polls them once per second, and more often while they have no quorum, because a promotion may be waiting for their election. If no known owner is healthy, it queries all other nodes too.
+ * <p>It polls them once per second, and more often while they have no quorum, because a promotion
+ * may be waiting for their election. If no known owner is healthy, it queries all other nodes too.
  */
 final class QuorumMonitor implements AutoCloseable {
 
@@ -40,11 +43,29 @@ final class QuorumMonitor implements AutoCloseable {
      * @param owners the known owners, which are assumed healthy until the first poll
      * @param nodes supplies every node that could be an owner
      */
-    QuorumMonitor(String clusterId, List<NodeAddress> owners, Supplier<Set<NodeAddress>> nodes, Function<NodeAddress, OwnerClient> clients) {
+    QuorumMonitor(
+            String clusterId,
+            List<NodeAddress> owners,
+            Supplier<Set<NodeAddress>> nodes,
+            Function<NodeAddress, OwnerClient> clients) {
         this.clusterId = clusterId;
         this.nodes = nodes;
         this.clients = clients;
-        this.health = new QuorumHealth(owners.stream().map(owner -> new QuorumHealth.Owner(owner, null, RaftRole.NONE, 0, 0, null, false)).toList(), null);
+        this.health =
+                new QuorumHealth(
+                        owners.stream()
+                                .map(
+                                        owner ->
+                                                new QuorumHealth.Owner(
+                                                        owner,
+                                                        null,
+                                                        RaftRole.NONE,
+                                                        0,
+                                                        0,
+                                                        null,
+                                                        false))
+                                .toList(),
+                        null);
         this.thread = Thread.ofVirtual().name("metadata-owners").start(this::run);
     }
 
@@ -71,9 +92,12 @@ final class QuorumMonitor implements AutoCloseable {
             try {
                 poll();
             } catch (RuntimeException unexpected) {
-                log.atError().setCause(unexpected).log("unexpected error in metadata quorum monitor");
+                log.atError()
+                        .setCause(unexpected)
+                        .log("unexpected error in metadata quorum monitor");
             }
-            LockSupport.parkNanos(this, (health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL).toNanos());
+            LockSupport.parkNanos(
+                    this, (health.hasQuorum() ? POLL_INTERVAL : NO_QUORUM_POLL_INTERVAL).toNanos());
         }
     }
 
@@ -83,10 +107,17 @@ final class QuorumMonitor implements AutoCloseable {
         OwnerSurvey survey = OwnerSurvey.of(before.addresses(), clients, CALL_TIMEOUT);
         QuorumHealth now = QuorumHealth.of(survey, before.addresses(), candidates, clusterId, null);
         if (!now.hasQuorum()) {
-            health = now; // publish now, so that waiting requests need not wait for the wider search
+            // Publish now, so that waiting requests need not wait for the wider search.
+            health = now;
             var all = new LinkedHashSet<>(before.addresses());
             all.addAll(candidates);
-            now = QuorumHealth.of(OwnerSurvey.of(all, clients, CALL_TIMEOUT), before.addresses(), candidates, clusterId, null);
+            now =
+                    QuorumHealth.of(
+                            OwnerSurvey.of(all, clients, CALL_TIMEOUT),
+                            before.addresses(),
+                            candidates,
+                            clusterId,
+                            null);
         }
         if (closed) return;
         health = now;
@@ -94,13 +125,33 @@ final class QuorumMonitor implements AutoCloseable {
     }
 
     private static void logChanges(QuorumHealth before, QuorumHealth now) {
-        if (!now.hasSameOwners(before)) log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
-        if (before.hasQuorum() && !now.hasQuorum()) log.atError().addKeyValue("reason", now.noQuorumMessage()).log("metadata quorum lost");
-        if (!before.hasQuorum() && now.hasQuorum()) log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
+        if (!now.hasSameOwners(before)) {
+            log.atWarn().addKeyValue("owners", now.addresses()).log("metadata owners changed");
+        }
+        if (before.hasQuorum() && !now.hasQuorum()) {
+            log.atError().addKeyValue("reason", now.noQuorumMessage()).log("metadata quorum lost");
+        }
+        if (!before.hasQuorum() && now.hasQuorum()) {
+            log.atInfo().addKeyValue("owners", now.addresses()).log("metadata quorum restored");
+        }
         for (QuorumHealth.Owner owner : now.owners()) {
-            boolean wasHealthy = before.owners().stream().noneMatch(known -> known.address().equals(owner.address()) && !known.isHealthy());
-            if (wasHealthy && !owner.isHealthy()) log.atWarn().addKeyValue("owner", owner.address()).addKeyValue("reason", owner.error()).log("metadata owner is unhealthy");
-            if (!wasHealthy && owner.isHealthy()) log.atInfo().addKeyValue("owner", owner.address()).log("metadata owner is healthy again");
+            boolean wasHealthy =
+                    before.owners().stream()
+                            .noneMatch(
+                                    known ->
+                                            known.address().equals(owner.address())
+                                                    && !known.isHealthy());
+            if (wasHealthy && !owner.isHealthy()) {
+                log.atWarn()
+                        .addKeyValue("owner", owner.address())
+                        .addKeyValue("reason", owner.error())
+                        .log("metadata owner is unhealthy");
+            }
+            if (!wasHealthy && owner.isHealthy()) {
+                log.atInfo()
+                        .addKeyValue("owner", owner.address())
+                        .log("metadata owner is healthy again");
+            }
         }
     }
 

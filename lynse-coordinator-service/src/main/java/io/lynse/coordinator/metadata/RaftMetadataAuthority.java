@@ -9,6 +9,11 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,11 +27,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Accesses the metadata in the owners' Raft group. One thread follows the log of any owner, and another keeps the cache file up to date. Proposals and confirmed reads go to any owner that responds. */
+/**
+ * Accesses the metadata in the owners' Raft group. One thread follows the log of any owner, and
+ * another keeps the cache file up to date. Proposals and confirmed reads go to any owner that
+ * responds.
+ */
 public final class RaftMetadataAuthority implements MetadataAuthority {
 
     private static final Logger log = LoggerFactory.getLogger(RaftMetadataAuthority.class);
@@ -34,13 +40,22 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private static final Duration WATCH_IDLE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration BACKOFF_MAX = Duration.ofMillis(100);
 
-    /** The first backoff after all owners have failed. It doubles up to {@link #BACKOFF_MAX}. It starts small because an election is short and may be delaying a promotion. */
+    /**
+     * The first backoff after all owners have failed. It doubles up to {@link #BACKOFF_MAX}. It
+     * starts small because an election is short and may be delaying a promotion.
+     */
     private static final Duration BACKOFF_INITIAL = Duration.ofMillis(20);
 
-    /** After each cache write, sleep this many times its duration, so that writing takes at most a fifth of the time. */
+    /**
+     * After each cache write, sleep this many times its duration, so that writing takes at most a
+     * fifth of the time.
+     */
     private static final int CACHE_THROTTLE_FACTOR = 4;
 
-    /** How long a proposal waits for the watch to deliver its change before it reads the image instead. */
+    /**
+     * How long a proposal waits for the watch to deliver its change before it reads the image
+     * instead.
+     */
     private static final Duration WATCH_LAG_MAX = Duration.ofSeconds(1);
 
     /** The timeout of one call to one owner, which leaves time to try another. */
@@ -59,7 +74,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     private final QuorumMonitor owners;
     private final RollbackDetector rollback;
     private volatile ImageFollower followed;
-    private volatile long cachedEpoch = -1; // meta epoch of the cached image; -1 until this process has written one
+    // Meta epoch of the cached image; -1 until this process has written one.
+    private volatile long cachedEpoch = -1;
     private volatile boolean closed;
     private final List<Thread> threads;
 
@@ -67,13 +83,18 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
      * Starts following the owners.
      *
      * @param known the known owners
-     * @param nodes the nodes to search, along with all members in the image, if no known owner responds
+     * @param nodes the nodes to search, along with all members in the image, if no known owner
+     *     responds
      * @param first the initial image
      * @param proposer 16 random bytes that identify this process
      * @param cache the cache file, which is closed with this object
      */
     RaftMetadataAuthority(
-            List<NodeAddress> known, Collection<NodeAddress> nodes, ImageFollower first, byte[] proposer, Function<NodeAddress, OwnerClient> clients,
+            List<NodeAddress> known,
+            Collection<NodeAddress> nodes,
+            ImageFollower first,
+            byte[] proposer,
+            Function<NodeAddress, OwnerClient> clients,
             StateFile cache) {
         this.nodes = Set.copyOf(nodes);
         this.clients = clients;
@@ -88,10 +109,16 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
             logCacheFailure(failed);
         }
         this.owners = new QuorumMonitor(first.image().clusterId(), known, this::nodes, clients);
-        this.threads = List.of(Thread.ofVirtual().name("metadata-watch").start(this::follow), Thread.ofVirtual().name("metadata-cache").start(this::runCacheWriter));
+        this.threads =
+                List.of(
+                        Thread.ofVirtual().name("metadata-watch").start(this::follow),
+                        Thread.ofVirtual().name("metadata-cache").start(this::runCacheWriter));
     }
 
-    /** Returns all nodes that could be owners. That includes members added since startup, and the configuration may list none. */
+    /**
+     * Returns all nodes that could be owners. That includes members added since startup, and the
+     * configuration may list none.
+     */
     private Set<NodeAddress> nodes() {
         var all = new LinkedHashSet<>(nodes);
         for (ShardGroupImage group : image().groups().values()) {
@@ -111,7 +138,9 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // comparing large images is costly, and every change creates a new instance
+    @SuppressWarnings(
+            "ReferenceEquality") // comparing large images is costly, and every change creates a new
+    // instance
     public ClusterImage awaitChange(ClusterImage known, Deadline deadline) {
         return await(now -> now.image() != known, deadline).image();
     }
@@ -136,11 +165,19 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
 
     @Override
     public ClusterImage confirmedImage(Deadline deadline) {
-        Confirmed confirmed = callAnyOwner(deadline, (owner, within) -> {
-            ClusterImage before = image();
-            OwnerClient.ReadResult held = owner.read(within);
-            return new Confirmed(before, held.position(), Objects.requireNonNull(held.image(), "an owner of a formed cluster has its image"));
-        });
+        Confirmed confirmed =
+                callAnyOwner(
+                        deadline,
+                        (owner, within) -> {
+                            ClusterImage before = image();
+                            OwnerClient.ReadResult held = owner.read(within);
+                            return new Confirmed(
+                                    before,
+                                    held.position(),
+                                    Objects.requireNonNull(
+                                            held.image(),
+                                            "an owner of a formed cluster has its image"));
+                        });
         rollback.check(confirmed.before(), confirmed.image());
         return advance(now -> now.advanceTo(confirmed.position(), confirmed.image())).image();
     }
@@ -156,18 +193,32 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     public Accepted propose(Command command, Deadline deadline) {
         rollback.throwIfDetected();
         var id = new OwnerClient.ProposalId(proposer, proposals.incrementAndGet());
-        OwnerClient.ProposalResult committed = callAnyOwner(deadline, (owner, within) -> owner.propose(id, command, within));
-        ImageFollower now = await(image -> image.position() >= committed.position(), deadline.atMost(WATCH_LAG_MAX));
+        OwnerClient.ProposalResult committed =
+                callAnyOwner(deadline, (owner, within) -> owner.propose(id, command, within));
+        ImageFollower now =
+                await(
+                        image -> image.position() >= committed.position(),
+                        deadline.atMost(WATCH_LAG_MAX));
         // The caller must get an image that includes its change.
-        return new Accepted(committed.records(), now.position() >= committed.position() ? now.image() : confirmedAfter(committed, deadline));
+        return new Accepted(
+                committed.records(),
+                now.position() >= committed.position()
+                        ? now.image()
+                        : confirmedAfter(committed, deadline));
     }
 
     private ClusterImage confirmedAfter(OwnerClient.ProposalResult committed, Deadline deadline) {
         try {
             return confirmedImage(deadline);
         } catch (LynseException unavailable) {
-            throw new LynseException(new LynseError.OutcomeUnknown("change " + committed.position() + " of the cluster metadata was committed, but cannot be read back: "
-                    + unavailable.error().message()), unavailable);
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown(
+                            "change "
+                                    + committed.position()
+                                    + " of the cluster metadata was committed, but cannot be read"
+                                    + " back: "
+                                    + unavailable.error().message()),
+                    unavailable);
         }
     }
 
@@ -178,7 +229,8 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     /**
      * Tries each owner until one responds. A rejection counts as a response.
      *
-     * <p>Nothing is sent while there is no quorum. A Raft leader without followers would keep the command in its log, with an unknown outcome.
+     * <p>Nothing is sent while there is no quorum. A Raft leader without followers would keep the
+     * command in its log, with an unknown outcome.
      */
     private <T> T callAnyOwner(Deadline deadline, Attempt<T> attempt) {
         Deadline quorumWait = Deadline.after(QUORUM_WAIT);
@@ -186,12 +238,18 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         boolean unknown = false;
         LynseError last = null;
         while (true) {
-            for (NodeAddress owner : owners.health().hasQuorum() ? owners.health().inCallOrder() : List.<NodeAddress>of()) {
+            for (NodeAddress owner :
+                    owners.health().hasQuorum()
+                            ? owners.health().inCallOrder()
+                            : List.<NodeAddress>of()) {
                 try {
-                    return attempt.call(clients.apply(owner), attemptDeadline(deadline, quorumWait));
+                    return attempt.call(
+                            clients.apply(owner), attemptDeadline(deadline, quorumWait));
                 } catch (LynseException failed) {
                     switch (failed.error()) {
-                        case LynseError.Unavailable _, LynseError.Overloaded _, LynseError.DeadlineExceeded _ -> {}
+                        case LynseError.Unavailable _,
+                                LynseError.Overloaded _,
+                                LynseError.DeadlineExceeded _ -> {}
                         case LynseError.OutcomeUnknown _ -> unknown = true;
                         default -> throw failed;
                     }
@@ -202,23 +260,39 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
             }
             if (shouldGiveUp(deadline, quorumWait)) throw noQuorumException(last, unknown);
             sleep(last instanceof LynseError.Overloaded ? BACKOFF_MAX : backoff);
-            backoff = backoff.compareTo(BACKOFF_MAX.dividedBy(2)) > 0 ? BACKOFF_MAX : backoff.multipliedBy(2);
+            backoff =
+                    backoff.compareTo(BACKOFF_MAX.dividedBy(2)) > 0
+                            ? BACKOFF_MAX
+                            : backoff.multipliedBy(2);
         }
     }
 
-    /** Returns the deadline of one attempt. It ends with the quorum wait at the latest, so that the quorum can be checked on time. */
+    /**
+     * Returns the deadline of one attempt. It ends with the quorum wait at the latest, so that the
+     * quorum can be checked on time.
+     */
     private static Deadline attemptDeadline(Deadline deadline, Deadline quorumWait) {
         Deadline attempt = deadline.atMost(ATTEMPT_TIMEOUT);
-        return quorumWait.passed() ? attempt : attempt.atMost(Duration.ofNanos(quorumWait.remainingNanos()));
+        return quorumWait.passed()
+                ? attempt
+                : attempt.atMost(Duration.ofNanos(quorumWait.remainingNanos()));
     }
 
     private boolean shouldGiveUp(Deadline deadline, Deadline quorumWait) {
-        return closed || deadline.passed() || quorumWait.passed() && !owners.health().hasQuorum() || Thread.currentThread().isInterrupted();
+        return closed
+                || deadline.passed()
+                || quorumWait.passed() && !owners.health().hasQuorum()
+                || Thread.currentThread().isInterrupted();
     }
 
     private LynseException noQuorumException(@Nullable LynseError last, boolean unknown) {
-        String reason = owners.health().noQuorumMessage() + (last == null ? "" : " (last error: " + last.message() + ")");
-        return new LynseException(unknown ? new LynseError.OutcomeUnknown(reason) : new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
+        String reason =
+                owners.health().noQuorumMessage()
+                        + (last == null ? "" : " (last error: " + last.message() + ")");
+        return new LynseException(
+                unknown
+                        ? new LynseError.OutcomeUnknown(reason)
+                        : new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
     }
 
     private void follow() {
@@ -228,11 +302,19 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
                 try {
                     watch(owner);
                 } catch (LynseException failed) {
-                    if (closed || rollback.reason() != null || !owner.equals(owners.followed())) continue;
-                    log.atInfo().addKeyValue("owner", owner).addKeyValue("reason", failed.error().message()).log("metadata watch failed; switching to another owner");
+                    if (closed || rollback.reason() != null || !owner.equals(owners.followed())) {
+                        continue;
+                    }
+                    log.atInfo()
+                            .addKeyValue("owner", owner)
+                            .addKeyValue("reason", failed.error().message())
+                            .log("metadata watch failed; switching to another owner");
                 } catch (RuntimeException failed) {
                     // This thread must survive, or the image would silently stay stale forever.
-                    log.atError().addKeyValue("owner", owner).setCause(failed).log("cannot apply an update from a metadata owner");
+                    log.atError()
+                            .addKeyValue("owner", owner)
+                            .setCause(failed)
+                            .log("cannot apply an update from a metadata owner");
                 }
             }
             owners.setFollowed(null);
@@ -243,7 +325,10 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         }
     }
 
-    /** Checks for a rollback when the owners have a quorum but none can continue the local image. A lagging owner catches up soon, unless all owners have lost the changes. */
+    /**
+     * Checks for a rollback when the owners have a quorum but none can continue the local image. A
+     * lagging owner catches up soon, unless all owners have lost the changes.
+     */
     private void checkForRollback() {
         try {
             confirmedImage(Deadline.after(ATTEMPT_TIMEOUT));
@@ -252,17 +337,36 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         }
     }
 
-    /** Watches one owner until the watch fails. If a confirmed read gets ahead of the watch, the watch restarts at the new position, without a full image. */
+    /**
+     * Watches one owner until the watch fails. If a confirmed read gets ahead of the watch, the
+     * watch restarts at the new position, without a full image.
+     */
     private void watch(NodeAddress owner) {
         boolean overtaken = true;
         while (overtaken && !closed) {
             overtaken = false;
             try {
-                clients.apply(owner).watch(image().clusterId(), followed.position(), Deadline.after(WATCH_TIMEOUT), WATCH_IDLE_TIMEOUT, update -> {
-                    owners.setFollowed(owner);
-                    ImageFollower next = advance(now -> now.apply(update).orElseThrow(() -> now.partlyIncludes(update) ? new Overtaken() : discontinuity()));
-                    if (next.position() > 0) rollback.clear();
-                });
+                clients.apply(owner)
+                        .watch(
+                                image().clusterId(),
+                                followed.position(),
+                                Deadline.after(WATCH_TIMEOUT),
+                                WATCH_IDLE_TIMEOUT,
+                                update -> {
+                                    owners.setFollowed(owner);
+                                    ImageFollower next =
+                                            advance(
+                                                    now ->
+                                                            now.apply(update)
+                                                                    .orElseThrow(
+                                                                            () ->
+                                                                                    now
+                                                                                                    .partlyIncludes(
+                                                                                                            update)
+                                                                                            ? new Overtaken()
+                                                                                            : discontinuity()));
+                                    if (next.position() > 0) rollback.clear();
+                                });
             } catch (Overtaken _) {
                 overtaken = true;
             }
@@ -277,7 +381,9 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
 
     /** Returns the error for an owner that lags behind the local image or has skipped changes. */
     private static LynseException discontinuity() {
-        return new LynseException(new LynseError.Unavailable("the owner's update does not continue the local image", BACKOFF_MAX));
+        return new LynseException(
+                new LynseError.Unavailable(
+                        "the owner's update does not continue the local image", BACKOFF_MAX));
     }
 
     private ImageFollower advance(UnaryOperator<ImageFollower> step) {
@@ -294,7 +400,10 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
         }
     }
 
-    /** Writes the cache file, with throttling. A large image is slow to write, and every id reservation creates a new image. */
+    /**
+     * Writes the cache file, with throttling. A large image is slow to write, and every id
+     * reservation creates a new image.
+     */
     private void runCacheWriter() {
         while (!closed) {
             await(now -> now.image().metaEpoch() > cachedEpoch, Deadline.after(WATCH_TIMEOUT));
@@ -326,7 +435,10 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
 
     /** A failed write is not fatal: a restart begins with an older image and catches up. */
     private void logCacheFailure(UncheckedIOException failed) {
-        log.atError().addKeyValue("path", cache.path()).setCause(failed).log("failed to write the metadata cache");
+        log.atError()
+                .addKeyValue("path", cache.path())
+                .setCause(failed)
+                .log("failed to write the metadata cache");
     }
 
     private void sleep(Duration time) {

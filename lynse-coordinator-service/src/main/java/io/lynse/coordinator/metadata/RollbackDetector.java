@@ -3,14 +3,19 @@ package io.lynse.coordinator.metadata;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Detects that the owners have lost committed changes, because their data was restored to an older state. Following them would reuse collection ids and epochs. Thread-safe. */
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Detects that the owners have lost committed changes, because their data was restored to an older
+ * state. Following them would reuse collection ids and epochs. Thread-safe.
+ */
 final class RollbackDetector {
 
     private static final Logger log = LoggerFactory.getLogger(RollbackDetector.class);
@@ -37,9 +42,20 @@ final class RollbackDetector {
      */
     static Optional<String> detect(ClusterImage known, ClusterImage confirmed, Path cache) {
         if (confirmed.metaEpoch() >= known.metaEpoch()) return Optional.empty();
-        return Optional.of("the metadata owners of cluster " + known.clusterId() + " are at version " + confirmed.metaEpoch() + ", but this coordinator has seen version "
-                + known.metaEpoch() + ": their data was restored to an older state. Restore newer data directories; or stop the coordinators and recreate the"
-                + " metadata from this coordinator's cache " + cache + " with " + MetadataRecovery.COMMAND + ", which lists any unmet preconditions");
+        return Optional.of(
+                "the metadata owners of cluster "
+                        + known.clusterId()
+                        + " are at version "
+                        + confirmed.metaEpoch()
+                        + ", but this coordinator has seen version "
+                        + known.metaEpoch()
+                        + ": their data was restored to an older state. Restore newer data"
+                        + " directories; or stop the coordinators and recreate the metadata from"
+                        + " this coordinator's cache "
+                        + cache
+                        + " with "
+                        + MetadataRecovery.COMMAND
+                        + ", which lists any unmet preconditions");
     }
 
     /**
@@ -53,7 +69,11 @@ final class RollbackDetector {
             clear();
             return;
         }
-        if (reason == null) log.atError().addKeyValue("reason", detected).log("metadata rollback detected: the owners have lost committed changes");
+        if (reason == null) {
+            log.atError()
+                    .addKeyValue("reason", detected)
+                    .log("metadata rollback detected: the owners have lost committed changes");
+        }
         reason = detected;
         throwIfDetected();
     }
@@ -65,7 +85,9 @@ final class RollbackDetector {
      */
     void throwIfDetected() {
         String current = reason;
-        if (current != null) throw new LynseException(new LynseError.Unavailable(current, RETRY_AFTER));
+        if (current != null) {
+            throw new LynseException(new LynseError.Unavailable(current, RETRY_AFTER));
+        }
     }
 
     /** Clears the rollback state, because the owners have all known changes again. */

@@ -18,6 +18,9 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -26,43 +29,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the cluster image to and from the JSON document in the cache file and in {@code /cluster_info}. Maps are sorted by key.
+ * Converts the cluster image to and from the JSON document in the cache file and in {@code
+ * /cluster_info}. Maps are sorted by key.
  *
- * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and {@code index_parameters}.
+ * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code
+ * next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code
+ * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
+ * {@code index_parameters}.
  */
 public final class StateDocument {
 
     public static final String FORMAT = "lynsedb-cluster-state";
     private static final int VERSION = 1;
-    private static final int CHUNK_SIZE = 100_000; // a LynseDB storage setting; unused here, but clients read it
+    // A LynseDB storage setting; unused here, but clients read it.
+    private static final int CHUNK_SIZE = 100_000;
 
     private StateDocument() {}
 
     /**
      * Returns the on-disk form, which avoids storing a group name for every bucket.
      *
-     * <p>Each routing table lists its groups in {@code bucket_groups}. Unless the buckets are assigned round-robin, {@code bucket_numbers} holds each bucket's index into that list as two big-endian bytes, all encoded in base64.
+     * <p>Each routing table lists its groups in {@code bucket_groups}. Unless the buckets are
+     * assigned round-robin, {@code bucket_numbers} holds each bucket's index into that list as two
+     * big-endian bytes, all encoded in base64.
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = of(image, false);
         var collections = new TreeMap<String, Object>();
-        image.collections().forEach((name, collection) -> {
-            Map<String, @Nullable Object> entry = collection(collection, false);
-            BucketTable table = collection.table();
-            entry.put("bucket_groups", table.groups().stream().map(ShardGroupId::value).toList());
-            if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) entry.put("bucket_numbers", numbers(table));
-            collections.put(name, entry);
-        });
+        image.collections()
+                .forEach(
+                        (name, collection) -> {
+                            Map<String, @Nullable Object> entry = collection(collection, false);
+                            BucketTable table = collection.table();
+                            entry.put(
+                                    "bucket_groups",
+                                    table.groups().stream().map(ShardGroupId::value).toList());
+                            if (!table.equals(
+                                    BucketTable.striped(table.groups(), table.bucketCount()))) {
+                                entry.put("bucket_numbers", numbers(table));
+                            }
+                            collections.put(name, entry);
+                        });
         document.put("collections", collections);
         return document;
     }
 
     private static String numbers(BucketTable table) {
         var bytes = ByteBuffer.allocate(table.bucketCount() * Short.BYTES);
-        for (int bucket = 0; bucket < table.bucketCount(); bucket++) bytes.putShort((short) table.groupNumberOf(bucket));
+        for (int bucket = 0; bucket < table.bucketCount(); bucket++) {
+            bytes.putShort((short) table.groupNumberOf(bucket));
+        }
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
@@ -83,14 +101,22 @@ public final class StateDocument {
         document.put("next_collection_id", image.nextCollectionId());
         document.put("databases", List.copyOf(image.databases()));
         var collections = new TreeMap<String, Object>();
-        image.collections().forEach((name, collection) -> collections.put(name, collection(collection, withTables)));
+        image.collections()
+                .forEach(
+                        (name, collection) ->
+                                collections.put(name, collection(collection, withTables)));
         document.put("collections", collections);
-        document.put("shard_groups", image.groups().values().stream().map(group -> group(group, image.durability())).toList());
+        document.put(
+                "shard_groups",
+                image.groups().values().stream()
+                        .map(group -> group(group, image.durability()))
+                        .toList());
         return document;
     }
 
     /** Returns the JSON for one collection. */
-    public static Map<String, @Nullable Object> collection(CollectionImage collection, boolean withTable) {
+    public static Map<String, @Nullable Object> collection(
+            CollectionImage collection, boolean withTable) {
         var out = new TreeMap<String, @Nullable Object>();
         out.put("collection_id", collection.id().value());
         out.put("dim", collection.dimension());
@@ -109,7 +135,8 @@ public final class StateDocument {
     }
 
     /** Returns the JSON for one group and its members. */
-    public static Map<String, @Nullable Object> group(ShardGroupImage group, Durability durability) {
+    public static Map<String, @Nullable Object> group(
+            ShardGroupImage group, Durability durability) {
         var out = new TreeMap<String, @Nullable Object>();
         out.put("name", group.id().value());
         out.put("primary", group.primary().uri());
@@ -142,23 +169,43 @@ public final class StateDocument {
     public static ClusterImage image(ConfigValue document) {
         document.requireObject();
         String format = document.get("format").text();
-        if (!FORMAT.equals(format)) throw new IllegalArgumentException("format: expected \"" + FORMAT + "\", got " + format);
+        if (!FORMAT.equals(format)) {
+            throw new IllegalArgumentException(
+                    "format: expected \"" + FORMAT + "\", got " + format);
+        }
         int version = document.get("version").required("expected " + VERSION).integer(0);
-        if (version != VERSION) throw new IllegalArgumentException("version: expected " + VERSION + ", got " + version + ": the file was written by another release");
+        if (version != VERSION) {
+            throw new IllegalArgumentException(
+                    "version: expected "
+                            + VERSION
+                            + ", got "
+                            + version
+                            + ": the file was written by another release");
+        }
         var groups = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
-        for (ConfigValue entry : document.get("shard_groups").required("expected a list").elements()) {
+        for (ConfigValue entry :
+                document.get("shard_groups").required("expected a list").elements()) {
             ShardGroupImage group = group(entry);
-            if (groups.put(group.id(), group) != null) throw entry.invalid("duplicate shard group " + group.id());
+            if (groups.put(group.id(), group) != null) {
+                throw entry.invalid("duplicate shard group " + group.id());
+            }
         }
         var collections = new TreeMap<String, CollectionImage>();
         ConfigValue declared = document.get("collections");
-        for (String name : declared.keys()) collections.put(name, collection(declared.get(name), name, groups));
+        for (String name : declared.keys()) {
+            collections.put(name, collection(declared.get(name), name, groups));
+        }
         return new ClusterImage(
                 document.get("cluster_id").requiredText(),
                 document.get("meta_epoch").required("expected a whole number").integer(0L),
                 document.get("bucket_count").required("expected a whole number").integer(0),
-                new Durability(document.get("write_mirror_replicas").bool(true), document.get("min_active_members").integer(1)),
-                new TreeSet<>(document.get("databases").elements().stream().map(ConfigValue::requiredText).toList()),
+                new Durability(
+                        document.get("write_mirror_replicas").bool(true),
+                        document.get("min_active_members").integer(1)),
+                new TreeSet<>(
+                        document.get("databases").elements().stream()
+                                .map(ConfigValue::requiredText)
+                                .toList()),
                 collections,
                 groups,
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
@@ -170,7 +217,8 @@ public final class StateDocument {
         return new ShardGroupImage(
                 new ShardGroupId(entry.get("name").requiredText()),
                 member(entry.get("primary"), entry.get("primary_node_id")),
-                new Epoch(entry.get("primary_epoch").required("expected a whole number").integer(0L)),
+                new Epoch(
+                        entry.get("primary_epoch").required("expected a whole number").integer(0L)),
                 entry.get("version").integer(1L),
                 entry.get("replicas").elements().stream().map(StateDocument::replica).toList(),
                 new Lsn(entry.get("floor_lsn").integer(0L)));
@@ -184,7 +232,14 @@ public final class StateDocument {
                 // An asynchronous replica is never in the in-sync set.
                 text.equals("async")
                         ? ReplicaState.STALE
-                        : ReplicaState.named(text).orElseThrow(() -> state.invalid("expected active, stale, syncing or async, got '" + text + "'")));
+                        : ReplicaState.named(text)
+                                .orElseThrow(
+                                        () ->
+                                                state.invalid(
+                                                        "expected active, stale, syncing or async,"
+                                                                + " got '"
+                                                                + text
+                                                                + "'")));
     }
 
     private static MemberImage member(ConfigValue uri, ConfigValue nodeId) {
@@ -192,19 +247,30 @@ public final class StateDocument {
         return new MemberImage(uri.address().uri(), node == null ? null : new NodeId(node));
     }
 
-    private static CollectionImage collection(ConfigValue entry, String key, Map<ShardGroupId, ShardGroupImage> groups) {
+    private static CollectionImage collection(
+            ConfigValue entry, String key, Map<ShardGroupId, ShardGroupImage> groups) {
         int slash = key.indexOf('/');
         if (slash < 0) throw entry.invalid("expected a key DATABASE/COLLECTION");
         String mode = entry.get("index_mode").text();
         ConfigValue parameters = entry.get("index_parameters");
         String parametersText = parameters.text();
         return new CollectionImage(
-                new CollectionId(entry.get("collection_id").required("expected a whole number").integer(0L)),
+                new CollectionId(
+                        entry.get("collection_id").required("expected a whole number").integer(0L)),
                 new CollectionName(key.substring(0, slash), key.substring(slash + 1)),
                 entry.get("dim").integer(0),
                 elementType(entry.get("dtypes")),
                 entry.get("description").text(),
-                mode == null ? null : IndexMode.parse(mode).orElseThrow(() -> entry.get("index_mode").invalid("unknown index mode '" + mode + "'")),
+                mode == null
+                        ? null
+                        : IndexMode.parse(mode)
+                                .orElseThrow(
+                                        () ->
+                                                entry.get("index_mode")
+                                                        .invalid(
+                                                                "unknown index mode '"
+                                                                        + mode
+                                                                        + "'")),
                 parametersText == null ? CollectionImage.NO_PARAMETERS : parametersText,
                 table(entry, groups),
                 entry.get("next_id").integer(0L));
@@ -221,38 +287,55 @@ public final class StateDocument {
     /** Parses a routing table in the compact or the full form. */
     private static BucketTable table(ConfigValue entry, Map<ShardGroupId, ShardGroupImage> groups) {
         ConfigValue compact = entry.get("bucket_groups");
-        if (compact.isAbsent()) return BucketTable.of(names(entry.get("bucket_to_group").required("expected a list"), groups));
+        if (compact.isAbsent()) {
+            return BucketTable.of(
+                    names(entry.get("bucket_to_group").required("expected a list"), groups));
+        }
         List<ShardGroupId> names = names(compact, groups);
         ConfigValue count = entry.get("bucket_count");
         int buckets = count.required("expected a whole number").integer(0);
         if (buckets < 1) throw count.invalid("expected at least one bucket");
         ConfigValue numbers = entry.get("bucket_numbers");
         String text = numbers.text();
-        return text == null ? BucketTable.striped(names, buckets) : table(numbers, text, names, buckets);
+        return text == null
+                ? BucketTable.striped(names, buckets)
+                : table(numbers, text, names, buckets);
     }
 
-    private static BucketTable table(ConfigValue numbers, String text, List<ShardGroupId> groups, int buckets) {
+    private static BucketTable table(
+            ConfigValue numbers, String text, List<ShardGroupId> groups, int buckets) {
         ByteBuffer bytes;
         try {
             bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException malformed) {
             throw numbers.invalid("expected base64");
         }
-        if (bytes.remaining() != buckets * Short.BYTES) throw numbers.invalid("expected two bytes for each of " + buckets + " buckets, got " + bytes.remaining());
+        if (bytes.remaining() != buckets * Short.BYTES) {
+            throw numbers.invalid(
+                    "expected two bytes for each of "
+                            + buckets
+                            + " buckets, got "
+                            + bytes.remaining());
+        }
         var names = new ArrayList<ShardGroupId>(buckets);
         while (bytes.hasRemaining()) {
             short number = bytes.getShort();
-            if (number < 0 || number >= groups.size()) throw numbers.invalid("invalid group index " + number);
+            if (number < 0 || number >= groups.size()) {
+                throw numbers.invalid("invalid group index " + number);
+            }
             names.add(groups.get(number));
         }
         return BucketTable.of(names);
     }
 
-    private static List<ShardGroupId> names(ConfigValue list, Map<ShardGroupId, ShardGroupImage> groups) {
+    private static List<ShardGroupId> names(
+            ConfigValue list, Map<ShardGroupId, ShardGroupImage> groups) {
         var names = new ArrayList<ShardGroupId>();
         for (ConfigValue name : list.elements()) {
             var group = new ShardGroupId(name.requiredText());
-            if (!groups.containsKey(group)) throw name.invalid("unknown shard group '" + group + "'");
+            if (!groups.containsKey(group)) {
+                throw name.invalid("unknown shard group '" + group + "'");
+            }
             names.add(group);
         }
         if (names.isEmpty()) throw list.invalid("expected at least one bucket");

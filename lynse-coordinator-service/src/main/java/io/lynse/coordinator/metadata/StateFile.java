@@ -4,6 +4,15 @@ import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.config.ConfigValue;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,24 +27,25 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.util.DefaultIndenter;
-import tools.jackson.core.util.DefaultPrettyPrinter;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The local file that caches the cluster image, in the compact form of {@link StateDocument}: UTF-8 JSON with sorted keys and a two-space indent.
+ * The local file that caches the cluster image, in the compact form of {@link StateDocument}: UTF-8
+ * JSON with sorted keys and a two-space indent.
  *
- * <p>A write creates a temporary file, fsyncs it, renames it and fsyncs the directory, so a crash leaves either the old or the new file. The sibling file {@code NAME.lock} excludes a second coordinator and identifies the current or last holder.
+ * <p>A write creates a temporary file, fsyncs it, renames it and fsyncs the directory, so a crash
+ * leaves either the old or the new file. The sibling file {@code NAME.lock} excludes a second
+ * coordinator and identifies the current or last holder.
  */
 public final class StateFile implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
-    private static final ObjectWriter PRETTY = JSON.writer()
-            .with(new DefaultPrettyPrinter().withObjectIndenter(INDENTER).withArrayIndenter(INDENTER));
+    private static final ObjectWriter PRETTY =
+            JSON.writer()
+                    .with(
+                            new DefaultPrettyPrinter()
+                                    .withObjectIndenter(INDENTER)
+                                    .withArrayIndenter(INDENTER));
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int HOLDER_BYTES_MAX = 1024;
@@ -59,12 +69,20 @@ public final class StateFile implements AutoCloseable {
         Path absolute = path.toAbsolutePath().normalize();
         try {
             Files.createDirectories(parentDirectory(absolute));
-            FileChannel channel = FileChannel.open(
-                    lockPath(absolute), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            FileChannel channel =
+                    FileChannel.open(
+                            lockPath(absolute),
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE);
             FileLock lock = tryLock(channel);
             if (lock == null) {
                 channel.close();
-                throw new ConfigException("cluster state " + absolute + " is in use by another coordinator: give each coordinator its own --cluster-state");
+                throw new ConfigException(
+                        "cluster state "
+                                + absolute
+                                + " is in use by another coordinator: give each coordinator its own"
+                                + " --cluster-state");
             }
             return new StateFile(absolute, channel, lock);
         } catch (IOException failed) {
@@ -98,12 +116,17 @@ public final class StateFile implements AutoCloseable {
     public Content read() {
         if (!Files.exists(path)) return new Content.Missing();
         try {
-            return new Content.Image(StateDocument.image(new ConfigValue("", JSON.readTree(Files.readAllBytes(path)))));
+            return new Content.Image(
+                    StateDocument.image(
+                            new ConfigValue("", JSON.readTree(Files.readAllBytes(path)))));
         } catch (IOException unreadable) {
             throw new ConfigException("cluster state " + path + " cannot be read: " + unreadable);
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
-            return new Content.Corrupt((at == null ? "" : "line " + at.getLineNr() + ": ") + "not JSON: " + ConfigValue.parserMessage(malformed));
+            return new Content.Corrupt(
+                    (at == null ? "" : "line " + at.getLineNr() + ": ")
+                            + "not JSON: "
+                            + ConfigValue.parserMessage(malformed));
         } catch (LynseException invalid) {
             return new Content.Corrupt(invalid.error().message());
         } catch (IllegalArgumentException invalid) {
@@ -120,12 +143,21 @@ public final class StateFile implements AutoCloseable {
         byte[] bytes = PRETTY.writeValueAsBytes(StateDocument.compact(image));
         Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try {
-            try (var out = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            try (var out =
+                    FileChannel.open(
+                            temporary,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.TRUNCATE_EXISTING,
+                            StandardOpenOption.WRITE)) {
                 var remaining = ByteBuffer.wrap(bytes);
                 while (remaining.hasRemaining()) out.write(remaining);
                 out.force(true);
             }
-            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(
+                    temporary,
+                    path,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
             try (var directory = FileChannel.open(parentDirectory(path), StandardOpenOption.READ)) {
                 directory.force(true);
             }
@@ -137,29 +169,43 @@ public final class StateFile implements AutoCloseable {
     /**
      * Records this process as the holder in the lock file.
      *
-     * <p>The previous holder is known to be dead only if it wrote this same file since the machine last booted. A copied lock file may name a process that is still running.
+     * <p>The previous holder is known to be dead only if it wrote this same file since the machine
+     * last booted. A copied lock file may name a process that is still running.
      *
      * @param incarnation the incarnation of this process
      * @return the incarnation of the previous holder if it is known to be dead, otherwise empty
      */
     public Optional<String> recordHolder(String incarnation) {
         try {
-            String fingerprint = " " + Files.readAttributes(lockPath(path), BasicFileAttributes.class).fileKey() + " " + bootId();
+            String fingerprint =
+                    " "
+                            + Files.readAttributes(lockPath(path), BasicFileAttributes.class)
+                                    .fileKey()
+                            + " "
+                            + bootId();
             var bytes = ByteBuffer.allocate((int) Math.min(lockChannel.size(), HOLDER_BYTES_MAX));
             lockChannel.read(bytes, 0);
             String before = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
             lockChannel.truncate(0);
             lockChannel.write(StandardCharsets.UTF_8.encode(incarnation + fingerprint), 0);
             lockChannel.force(true);
-            return before.endsWith(fingerprint) && before.length() > fingerprint.length() ? Optional.of(before.substring(0, before.length() - fingerprint.length())) : Optional.empty();
+            return before.endsWith(fingerprint) && before.length() > fingerprint.length()
+                    ? Optional.of(before.substring(0, before.length() - fingerprint.length()))
+                    : Optional.empty();
         } catch (IOException failed) {
-            throw new UncheckedIOException("cluster state " + path + " cannot be taken over", failed);
+            throw new UncheckedIOException(
+                    "cluster state " + path + " cannot be taken over", failed);
         }
     }
 
-    /** Returns the kernel's boot id. If there is none, returns a random value that matches no earlier holder. */
+    /**
+     * Returns the kernel's boot id. If there is none, returns a random value that matches no
+     * earlier holder.
+     */
     private static String bootId() throws IOException {
-        return Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : UUID.randomUUID().toString();
+        return Files.isReadable(BOOT_ID)
+                ? Files.readString(BOOT_ID).strip()
+                : UUID.randomUUID().toString();
     }
 
     private static Path lockPath(Path absolute) {
@@ -177,7 +223,9 @@ public final class StateFile implements AutoCloseable {
 
     private static Path parentDirectory(Path absolute) {
         Path parent = absolute.getParent();
-        if (parent == null) throw new ConfigException("cluster state " + absolute + " is not a file path");
+        if (parent == null) {
+            throw new ConfigException("cluster state " + absolute + " is not a file path");
+        }
         return parent;
     }
 

@@ -1,17 +1,23 @@
 package io.lynse.coordinator.peer;
 
 import io.lynse.http.auth.ApiKeys;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys with which coordinators authenticate each other. All coordinators have the shard API key, and clients do not. Without a shard key, any caller of the public API is trusted, as on shard nodes.
+ * The keys with which coordinators authenticate each other. All coordinators have the shard API
+ * key, and clients do not. Without a shard key, any caller of the public API is trusted, as on
+ * shard nodes.
  *
  * @param api the key for the public port of other coordinators, or null if there is none
  * @param shard the shard API keys
  */
 public record CoordinatorKeys(@Nullable String api, ApiKeys shard) {
 
-    /** The header that carries the shard key between coordinators, in addition to the public API key. */
+    /**
+     * The header that carries the shard key between coordinators, in addition to the public API
+     * key.
+     */
     public static final String HEADER = "X-Lynse-Coordinator-Key";
 
     /**

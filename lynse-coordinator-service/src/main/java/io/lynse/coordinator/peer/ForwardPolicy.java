@@ -2,9 +2,11 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.error.LynseError;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Decides whether a request is handled locally or forwarded to the leader. */
 public final class ForwardPolicy {
@@ -12,18 +14,40 @@ public final class ForwardPolicy {
     /** The header that marks a forwarded request. A standby never forwards such a request again. */
     public static final String PROXIED = "X-Lynse-Coordinator-Proxy";
 
-    /** The value of {@link #PROXIED} in the response of a coordinator that did not execute a forwarded request. */
+    /**
+     * The value of {@link #PROXIED} in the response of a coordinator that did not execute a
+     * forwarded request.
+     */
     public static final String NOT_EXECUTED = "not done";
 
-    /** The response header with the meta epoch of the leader's image after it executed a forwarded request. */
+    /**
+     * The response header with the meta epoch of the leader's image after it executed a forwarded
+     * request.
+     */
     public static final String META_EPOCH = "X-Lynse-Meta-Epoch";
 
-    public static final LynseError CANNOT_PROXY = new LynseError.Unavailable("coordinator is standby and cannot proxy this request", Duration.ofSeconds(1));
+    public static final LynseError CANNOT_PROXY =
+            new LynseError.Unavailable(
+                    "coordinator is standby and cannot proxy this request", Duration.ofSeconds(1));
 
-    /** The routes that create, drop or alter. Any coordinator serves the other data routes from its own image. */
-    private static final Set<String> CONTROL_PATHS = Set.of("/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection",
-            "/update_collection_description", "/update_description", "/build_index", "/remove_index",
-            "/create_vector_field", "/build_vector_field_index", "/remove_vector_field_index");
+    /**
+     * The routes that create, drop or alter. Any coordinator serves the other data routes from its
+     * own image.
+     */
+    private static final Set<String> CONTROL_PATHS =
+            Set.of(
+                    "/create_database",
+                    "/drop_database",
+                    "/delete_database",
+                    "/required_collection",
+                    "/drop_collection",
+                    "/update_collection_description",
+                    "/update_description",
+                    "/build_index",
+                    "/remove_index",
+                    "/create_vector_field",
+                    "/build_vector_field_index",
+                    "/remove_vector_field_index");
 
     private static final String OPERATOR_PREFIX = "/cluster/";
 
@@ -57,12 +81,18 @@ public final class ForwardPolicy {
      * @param leader the holder of the current lease, or null if there is none
      * @param proxied whether another coordinator forwarded the request
      */
-    public static Decision decide(String self, boolean isLeader, LeaseStatus.@Nullable Leader leader, boolean proxied) {
+    public static Decision decide(
+            String self, boolean isLeader, LeaseStatus.@Nullable Leader leader, boolean proxied) {
         if (isLeader) return new Decision.HandleLocally();
         if (proxied) return new Decision.Reject(CANNOT_PROXY);
-        // This coordinator's own lease has expired, or the leader has not announced its address yet.
-        if (leader == null || leader.self() || leader.uri().isEmpty()) return new Decision.NoLeader();
+        // This coordinator's own lease has expired, or the leader has not announced its address
+        // yet.
+        if (leader == null || leader.self() || leader.uri().isEmpty()) {
+            return new Decision.NoLeader();
+        }
         // If two coordinators share an address, the request would loop back here.
-        return leader.uri().equals(self) ? new Decision.Reject(CANNOT_PROXY) : new Decision.Forward(leader.uri());
+        return leader.uri().equals(self)
+                ? new Decision.Reject(CANNOT_PROXY)
+                : new Decision.Forward(leader.uri());
     }
 }

@@ -3,6 +3,10 @@ package io.lynse.coordinator.peer;
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
 import io.lynse.http.tls.Tls;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,10 +14,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Sends messages to the HTTP port of other coordinators. An undeliverable message is dropped, and its sender repeats it later. */
+/**
+ * Sends messages to the HTTP port of other coordinators. An undeliverable message is dropped, and
+ * its sender repeats it later.
+ */
 public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpPeers.class);
@@ -44,13 +49,20 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
         this.self = self;
         this.status = status;
         this.keys = keys;
-        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT).sslContext(tls.context()).build();
+        this.client =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(CONNECT_TIMEOUT)
+                        .sslContext(tls.context())
+                        .build();
     }
 
     @Override
     public void sendToLeader(Message message) {
         LeaseStatus.Leader leader = status.get().leader();
-        if (leader != null && !leader.self() && !leader.uri().isEmpty()) send(leader.uri(), message);
+        if (leader != null && !leader.self() && !leader.uri().isEmpty()) {
+            send(leader.uri(), message);
+        }
     }
 
     @Override
@@ -61,7 +73,9 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
     /** The address comes from a message, so it is used only if a coordinator has announced it. */
     @Override
     public void sendTo(String uri, Message message) {
-        if (status.get().others().stream().anyMatch(other -> other.uri().equals(uri))) send(uri, message);
+        if (status.get().others().stream().anyMatch(other -> other.uri().equals(uri))) {
+            send(uri, message);
+        }
     }
 
     private void send(String uri, Message message) {
@@ -71,24 +85,42 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
             request = request(uri, message);
         } catch (IllegalArgumentException invalidAddress) {
             inFlight.release();
-            log.atWarn().addKeyValue("coordinator", uri).addKeyValue("reason", invalidAddress.getMessage()).log("a coordinator announced an invalid address");
+            log.atWarn()
+                    .addKeyValue("coordinator", uri)
+                    .addKeyValue("reason", invalidAddress.getMessage())
+                    .log("a coordinator announced an invalid address");
             return;
         }
-        client.sendAsync(request, HttpResponse.BodyHandlers.discarding()).whenComplete((response, failure) -> {
-            inFlight.release();
-            if (failure != null) log.atDebug().addKeyValue("coordinator", uri).addKeyValue("reason", failure.toString()).log("failed to send a message to a coordinator");
-            else if (response.statusCode() / 100 != 2) {
-                log.atWarn().addKeyValue("coordinator", uri).addKeyValue("status", response.statusCode())
-                        .log("a coordinator rejected a message; all coordinators need the same --api-key and --shard-api-key");
-            }
-        });
+        client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .whenComplete(
+                        (response, failure) -> {
+                            inFlight.release();
+                            if (failure != null) {
+                                log.atDebug()
+                                        .addKeyValue("coordinator", uri)
+                                        .addKeyValue("reason", failure.toString())
+                                        .log("failed to send a message to a coordinator");
+                            } else if (response.statusCode() / 100 != 2) {
+                                log.atWarn()
+                                        .addKeyValue("coordinator", uri)
+                                        .addKeyValue("status", response.statusCode())
+                                        .log(
+                                                "a coordinator rejected a message; all coordinators"
+                                                        + " need the same --api-key and"
+                                                        + " --shard-api-key");
+                            }
+                        });
     }
 
     private HttpRequest request(String uri, Message message) {
-        var request = HttpRequest.newBuilder(URI.create(uri + PATH)).timeout(RESPONSE_TIMEOUT).header("Content-Type", "application/json");
+        var request =
+                HttpRequest.newBuilder(URI.create(uri + PATH))
+                        .timeout(RESPONSE_TIMEOUT)
+                        .header("Content-Type", "application/json");
         if (keys.api() != null) request.header("Authorization", "Bearer " + keys.api());
         if (keys.shard().own() != null) request.header(CoordinatorKeys.HEADER, keys.shard().own());
-        return request.POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message))).build();
+        return request.POST(HttpRequest.BodyPublishers.ofByteArray(PeerJson.encode(message)))
+                .build();
     }
 
     @Override

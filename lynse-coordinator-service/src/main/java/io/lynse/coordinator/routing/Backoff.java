@@ -2,9 +2,14 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Epoch;
+
 import java.time.Duration;
 
-/** Computes how long one request waits before its next attempt, unless a newer image arrives first. The backoff starts short after NotPrimary, because a new primary learns of its promotion within milliseconds. Not thread-safe. */
+/**
+ * Computes how long one request waits before its next attempt, unless a newer image arrives first.
+ * The backoff starts short after NotPrimary, because a new primary learns of its promotion within
+ * milliseconds. Not thread-safe.
+ */
 final class Backoff {
 
     static final Duration MAX_DELAY = Duration.ofMillis(100);

@@ -8,6 +8,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** The entry point for calls to shard groups. Retryable failures are retried within the request's deadline, which lets a request outlast a failover. {@link ReadAttempts} and {@link WriteAttempts} define the retry policies. */
+/**
+ * The entry point for calls to shard groups. Retryable failures are retried within the request's
+ * deadline, which lets a request outlast a failover. {@link ReadAttempts} and {@link WriteAttempts}
+ * define the retry policies.
+ */
 public final class GroupCalls implements AutoCloseable {
 
     private final NodeCaller caller;
@@ -27,7 +32,11 @@ public final class GroupCalls implements AutoCloseable {
     private final MirroredReads rows;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    public GroupCalls(MetadataAuthority authority, ShardClients shards, FailureReports failureReports, RetryTimeouts timeouts) {
+    public GroupCalls(
+            MetadataAuthority authority,
+            ShardClients shards,
+            FailureReports failureReports,
+            RetryTimeouts timeouts) {
         this.caller = new NodeCaller(authority, shards, failureReports);
         var refresher = new ImageRefresher(authority, timeouts.detection());
         this.reads = new GroupReads(caller, authority, refresher, timeouts);
@@ -46,23 +55,34 @@ public final class GroupCalls implements AutoCloseable {
      * Reads from a group, with retries.
      *
      * @param context the read options; also records if the result could not be confirmed
-     * @throws LynseException a member's error; or Unavailable, with the group's name, if no member can be reached
+     * @throws LynseException a member's error; or Unavailable, with the group's name, if no member
+     *     can be reached
      */
-    public <T> T read(ShardGroupId group, AttemptTimeouts attemptTimeout, ReadContext context, Deadline deadline, ReadAttempt<T> attempt) {
+    public <T> T read(
+            ShardGroupId group,
+            AttemptTimeouts attemptTimeout,
+            ReadContext context,
+            Deadline deadline,
+            ReadAttempt<T> attempt) {
         return reads.read(group, attemptTimeout, context, deadline, attempt);
     }
 
     /**
-     * Offers a completed search for repetition on replicas; see {@link MirroredReads}. Does not block.
+     * Offers a completed search for repetition on replicas; see {@link MirroredReads}. Does not
+     * block.
      *
      * @param elapsed the duration of the original search
-     * @param attempt must request a small result, and must not use memory that is freed with the original request
+     * @param attempt must request a small result, and must not use memory that is freed with the
+     *     original request
      */
     public void mirrorSearch(List<ShardGroupId> groups, Duration elapsed, ReadAttempt<?> attempt) {
         searches.offer(groups, elapsed, attempt);
     }
 
-    /** Like {@link #mirrorSearch}, for row reads. They are throttled separately, because they can far outnumber searches. */
+    /**
+     * Like {@link #mirrorSearch}, for row reads. They are throttled separately, because they can
+     * far outnumber searches.
+     */
     public void mirrorRead(ShardGroupId group, Duration elapsed, ReadAttempt<?> attempt) {
         rows.offer(List.of(group), elapsed, attempt);
     }
@@ -72,33 +92,52 @@ public final class GroupCalls implements AutoCloseable {
     }
 
     /** Runs a call other than a write on the primary, with retries. */
-    public <T> T onPrimary(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<T> attempt) {
+    public <T> T onPrimary(
+            ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<T> attempt) {
         return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, done(attempt));
     }
 
     private static <T> PrimaryCalls.Attempt<EntryOutcome<T>> done(Attempt<T> attempt) {
-        return (node, fence, deadline) -> new EntryOutcome.Done<>(attempt.run(node, fence, deadline));
+        return (node, fence, deadline) ->
+                new EntryOutcome.Done<>(attempt.run(node, fence, deadline));
     }
 
     /**
      * Writes to a group's primary, with retries.
      *
-     * <p>An overloaded group is retried too, because other groups may already have applied their parts. An unanswered write is retried until the deadline, or until it may have left the group's deduplication window.
+     * <p>An overloaded group is retried too, because other groups may already have applied their
+     * parts. An unanswered write is retried until the deadline, or until it may have left the
+     * group's deduplication window.
      *
      * @param attempt must send the same request, including its write id, every time
-     * @throws LynseException the group's rejection; Unavailable or Overloaded if the write was certainly not applied; OutcomeUnknown otherwise
+     * @throws LynseException the group's rejection; Unavailable or Overloaded if the write was
+     *     certainly not applied; OutcomeUnknown otherwise
      */
-    public <T> T write(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
+    public <T> T write(
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Attempt<EntryOutcome<T>> attempt) {
         return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, attempt);
     }
 
     /**
-     * Like {@link #write}, for the reconciler. A missing collection or database is not waited for, because only the reconciler would create it.
+     * Like {@link #write}, for the reconciler. A missing collection or database is not waited for,
+     * because only the reconciler would create it.
      *
      * @throws LynseException as for {@link #write}, and NotFound
      */
-    public <T> T repair(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<EntryOutcome<T>> attempt) {
-        return writes.callWithRetry(group, attemptTimeout, deadline, error -> error instanceof LynseError.NotFound, attempt);
+    public <T> T repair(
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Attempt<EntryOutcome<T>> attempt) {
+        return writes.callWithRetry(
+                group,
+                attemptTimeout,
+                deadline,
+                error -> error instanceof LynseError.NotFound,
+                attempt);
     }
 
     /** The outcome of one of several parallel calls. */
@@ -146,10 +185,12 @@ public final class GroupCalls implements AutoCloseable {
         try {
             return future.get();
         } catch (ExecutionException unexpected) {
-            throw new IllegalStateException("unexpected error in a call to a shard group", unexpected.getCause());
+            throw new IllegalStateException(
+                    "unexpected error in a call to a shard group", unexpected.getCause());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            return new Result.Failed<>(new LynseError.OutcomeUnknown("this coordinator is shutting down"));
+            return new Result.Failed<>(
+                    new LynseError.OutcomeUnknown("this coordinator is shutting down"));
         }
     }
 

@@ -16,13 +16,17 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Runs the retry loop of a read from one group. {@link ReadAttempts} makes the decisions. */
 final class GroupReads {
 
-    /** The timeout for a member that missed its last probe, so that it does not delay trying the others. */
+    /**
+     * The timeout for a member that missed its last probe, so that it does not delay trying the
+     * others.
+     */
     private static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeCaller caller;
@@ -31,7 +35,11 @@ final class GroupReads {
     private final RetryTimeouts timeouts;
     private final ReadCounts counts = new ReadCounts();
 
-    GroupReads(NodeCaller caller, MetadataAuthority authority, ImageRefresher refresher, RetryTimeouts timeouts) {
+    GroupReads(
+            NodeCaller caller,
+            MetadataAuthority authority,
+            ImageRefresher refresher,
+            RetryTimeouts timeouts) {
         this.caller = caller;
         this.authority = authority;
         this.refresher = refresher;
@@ -50,15 +58,27 @@ final class GroupReads {
     /**
      * Reads from the group.
      *
-     * @throws LynseException a member's error; NotFound if the collection was dropped; Unavailable, with the group's name, if no member responds
+     * @throws LynseException a member's error; NotFound if the collection was dropped; Unavailable,
+     *     with the group's name, if no member responds
      */
-    <T> T read(ShardGroupId id, AttemptTimeouts attemptTimeout, ReadContext context, Deadline deadline, Attempt<T> attempt) {
+    <T> T read(
+            ShardGroupId id,
+            AttemptTimeouts attemptTimeout,
+            ReadContext context,
+            Deadline deadline,
+            Attempt<T> attempt) {
         try (var request = caller.slowRequestLog().begin(id)) {
             return read(id, attemptTimeout, context, deadline, attempt, request);
         }
     }
 
-    private <T> T read(ShardGroupId id, AttemptTimeouts attemptTimeout, ReadContext context, Deadline deadline, Attempt<T> attempt, SlowRequestLog.Request request) {
+    private <T> T read(
+            ShardGroupId id,
+            AttemptTimeouts attemptTimeout,
+            ReadContext context,
+            Deadline deadline,
+            Attempt<T> attempt,
+            SlowRequestLog.Request request) {
         ClusterImage image = caller.image();
         ReadAttempts attempts = initialAttempts(image.group(id), context);
         var backoff = new Backoff();
@@ -67,16 +87,33 @@ final class GroupReads {
         Deadline promotionDeadline = deadline.atMost(timeouts.promotion());
         while (true) {
             ShardGroupImage group = image.group(id);
-            Duration timeout = attempts.isLastAttempt(group) ? attemptTimeout.last() : attemptTimeout.usual();
+            Duration timeout =
+                    attempts.isLastAttempt(group) ? attemptTimeout.last() : attemptTimeout.usual();
             LynseError failure;
             MemberImage target = null;
             switch (attempts.next(group, this::isUnresponsive, refresher.noPromotionReason())) {
                 case Next.Read(MemberImage member, Epoch epoch) -> {
                     target = member;
-                    Confirmation required = attempts.requirement() == Requirement.STRONG ? Confirmation.ALL : Confirmation.PRIMARY;
-                    switch (callMember(group, member, new ReadFence(id, epoch, required), timeout, deadline, attempt)) {
+                    Confirmation required =
+                            attempts.requirement() == Requirement.STRONG
+                                    ? Confirmation.ALL
+                                    : Confirmation.PRIMARY;
+                    switch (callMember(
+                            group,
+                            member,
+                            new ReadFence(id, epoch, required),
+                            timeout,
+                            deadline,
+                            attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
-                            if (required == Confirmation.PRIMARY) authority.quorumHealth().staleImageReason().ifPresent(staleReason -> markUnconfirmed(context, staleReason));
+                            if (required == Confirmation.PRIMARY) {
+                                authority
+                                        .quorumHealth()
+                                        .staleImageReason()
+                                        .ifPresent(
+                                                staleReason ->
+                                                        markUnconfirmed(context, staleReason));
+                            }
                             return result;
                         }
                         case Outcome.Failed<T>(LynseError error) -> failure = error;
@@ -84,7 +121,13 @@ final class GroupReads {
                 }
                 case Next.ReadUnconfirmed(MemberImage member, Epoch epoch, String reason) -> {
                     target = member;
-                    switch (callMember(group, member, new ReadFence(id, epoch, Confirmation.NONE), timeout, deadline, attempt)) {
+                    switch (callMember(
+                            group,
+                            member,
+                            new ReadFence(id, epoch, Confirmation.NONE),
+                            timeout,
+                            deadline,
+                            attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
                             markUnconfirmed(context, "shard group " + id + ": " + reason);
                             return result;
@@ -93,22 +136,37 @@ final class GroupReads {
                     }
                 }
                 case Next.Wait() -> {
-                    failure = new LynseError.Unavailable(group.primary().uri() + " has not joined the cluster yet", Duration.ofSeconds(1));
+                    failure =
+                            new LynseError.Unavailable(
+                                    group.primary().uri() + " has not joined the cluster yet",
+                                    Duration.ofSeconds(1));
                     caller.failureReports().reportNode(group.primary().uri());
                 }
             }
             request.recordFailure(failure);
             attempts = attempts.afterFailure(target);
-            // A newly promoted primary may be the only in-sync member and may not know of its promotion yet, so allow it the promotion timeout. An interrupted thread stops, because it could not back off.
+            // A newly promoted primary may be the only in-sync member and may not know of its
+            // promotion yet, so allow it the promotion timeout. An interrupted thread stops,
+            // because it could not back off.
             boolean epochChanged = !group.epoch().equals(startEpoch);
-            Deadline retryDeadline = epochChanged || isPromotionDue(group, failure) ? promotionDeadline : readDeadline;
-            if (failure instanceof LynseError.DeadlineExceeded) retryDeadline = deadline; // a slow member is still alive, so use the full deadline
+            Deadline retryDeadline =
+                    epochChanged || isPromotionDue(group, failure)
+                            ? promotionDeadline
+                            : readDeadline;
+            // A slow member is still alive, so use the full deadline.
+            if (failure instanceof LynseError.DeadlineExceeded) retryDeadline = deadline;
             boolean giveUp = retryDeadline.passed() || Thread.currentThread().isInterrupted();
-            if (giveUp || !attempts.isRetryable(group, failure)) throw new LynseException(toClientError(id, failure));
+            if (giveUp || !attempts.isRetryable(group, failure)) {
+                throw new LynseException(toClientError(id, failure));
+            }
             refresher.requestRefresh();
             counts.retried();
             // Back off only after every member has been tried.
-            image = attempts.isRoundComplete(group) ? caller.awaitNewer(image, backoff.nextDelay(failure, group.epoch()), retryDeadline) : caller.image();
+            image =
+                    attempts.isRoundComplete(group)
+                            ? caller.awaitNewer(
+                                    image, backoff.nextDelay(failure, group.epoch()), retryDeadline)
+                            : caller.image();
             if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
         }
     }
@@ -119,35 +177,67 @@ final class GroupReads {
         record Failed<T>(LynseError error) implements Outcome<T> {}
     }
 
-    private <T> Outcome<T> callMember(ShardGroupImage group, MemberImage member, ReadFence fence, Duration attemptTimeout, Deadline deadline, Attempt<T> attempt) {
+    private <T> Outcome<T> callMember(
+            ShardGroupImage group,
+            MemberImage member,
+            ReadFence fence,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Attempt<T> attempt) {
         boolean isUnresponsive = isUnresponsive(member);
-        // Abandon the call early only if a responsive member becomes unresponsive and another member can be tried.
-        boolean replaceable = !isUnresponsive && fence.confirmation() != Confirmation.ALL && group.activeMembers().size() > 1;
+        // Abandon the call early only if a responsive member becomes unresponsive and another
+        // member can be tried.
+        boolean replaceable =
+                !isUnresponsive
+                        && fence.confirmation() != Confirmation.ALL
+                        && group.activeMembers().size() > 1;
         boolean shortened = isUnresponsive && group.activeMembers().size() > 1;
-        Deadline attemptDeadline = deadline.atMost(shortened && attemptTimeout.compareTo(UNRESPONSIVE_TIMEOUT) > 0 ? UNRESPONSIVE_TIMEOUT : attemptTimeout);
+        Deadline attemptDeadline =
+                deadline.atMost(
+                        shortened && attemptTimeout.compareTo(UNRESPONSIVE_TIMEOUT) > 0
+                                ? UNRESPONSIVE_TIMEOUT
+                                : attemptTimeout);
         try {
-            T result = caller.call(new GroupFence(group.id(), fence.epoch()), member.uri(), replaceable, node -> attempt.run(node, fence, attemptDeadline));
+            T result =
+                    caller.call(
+                            new GroupFence(group.id(), fence.epoch()),
+                            member.uri(),
+                            replaceable,
+                            node -> attempt.run(node, fence, attemptDeadline));
             counts.recordServed(member.equals(group.primary()));
             return new Outcome.Succeeded<>(result);
         } catch (LynseException failed) {
             caller.reportFailure(group.id(), member.uri(), failed.error());
-            // With a shortened timeout, a missed deadline means that the node is unavailable, not slow.
-            boolean hitShortTimeout = shortened && failed.error() instanceof LynseError.DeadlineExceeded;
-            return new Outcome.Failed<>(hitShortTimeout ? new LynseError.Unavailable(failed.error().message(), UNRESPONSIVE_TIMEOUT) : failed.error());
+            // With a shortened timeout, a missed deadline means that the node is unavailable, not
+            // slow.
+            boolean hitShortTimeout =
+                    shortened && failed.error() instanceof LynseError.DeadlineExceeded;
+            return new Outcome.Failed<>(
+                    hitShortTimeout
+                            ? new LynseError.Unavailable(
+                                    failed.error().message(), UNRESPONSIVE_TIMEOUT)
+                            : failed.error());
         }
     }
 
     private static ReadAttempts initialAttempts(ShardGroupImage group, ReadContext context) {
-        if (context.consistency() == ReadContext.Consistency.STRONG) return ReadAttempts.first(Requirement.STRONG, 0);
+        if (context.consistency() == ReadContext.Consistency.STRONG) {
+            return ReadAttempts.first(Requirement.STRONG, 0);
+        }
         boolean spread = context.from() == ReadContext.From.ANY;
-        return ReadAttempts.first(Requirement.CONFIRMED, spread ? ThreadLocalRandom.current().nextInt(group.activeMembers().size()) : 0);
+        return ReadAttempts.first(
+                Requirement.CONFIRMED,
+                spread ? ThreadLocalRandom.current().nextInt(group.activeMembers().size()) : 0);
     }
 
     private boolean isUnresponsive(MemberImage member) {
         return caller.failureReports().isUnresponsive(member.uri());
     }
 
-    /** Returns whether a failover may resolve the failure: another member can take over, and the error is not a missing collection. */
+    /**
+     * Returns whether a failover may resolve the failure: another member can take over, and the
+     * error is not a missing collection.
+     */
     private static boolean isPromotionDue(ShardGroupImage group, LynseError failure) {
         return group.activeMembers().size() > 1 && !(failure instanceof LynseError.NotFound);
     }
@@ -159,7 +249,11 @@ final class GroupReads {
 
     private LynseError toClientError(ShardGroupId group, LynseError failure) {
         return switch (failure) {
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _, LynseError.NotFound _ -> caller.unavailable(group, failure);
+            case LynseError.NotPrimary _,
+                    LynseError.StaleEpoch _,
+                    LynseError.Unavailable _,
+                    LynseError.NotFound _ ->
+                    caller.unavailable(group, failure);
             default -> NodeCaller.withGroupName(group, new LynseException(failure)).error();
         };
     }

@@ -4,10 +4,14 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.Optional;
 
-/** Refreshes the image with a confirmed read when calls fail, one read at a time. The outcome also shows whether a promotion is still possible; see {@link MetadataContact}. Thread-safe. */
+/**
+ * Refreshes the image with a confirmed read when calls fail, one read at a time. The outcome also
+ * shows whether a promotion is still possible; see {@link MetadataContact}. Thread-safe.
+ */
 final class ImageRefresher {
 
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
@@ -21,7 +25,8 @@ final class ImageRefresher {
     /**
      * Creates the refresher.
      *
-     * @param detectionTime how long the metadata owners may be unresponsive before promotions are considered impossible
+     * @param detectionTime how long the metadata owners may be unresponsive before promotions are
+     *     considered impossible
      */
     ImageRefresher(MetadataAuthority authority, Duration detectionTime) {
         this.authority = authority;
@@ -29,7 +34,10 @@ final class ImageRefresher {
         this.lastImage = authority.image();
     }
 
-    /** Starts a refresh without waiting for it. A failed call can mean that the primary has changed, or that the collection was recreated. */
+    /**
+     * Starts a refresh without waiting for it. A failed call can mean that the primary has changed,
+     * or that the collection was recreated.
+     */
     synchronized void requestRefresh() {
         checkForNewImage();
         contact = contact.onRequest(System.nanoTime());

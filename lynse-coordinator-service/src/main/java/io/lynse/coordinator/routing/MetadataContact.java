@@ -1,13 +1,16 @@
 package io.lynse.coordinator.routing;
 
-import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
- * Tracks how long the metadata owners have not responded to this coordinator. Times are {@link System#nanoTime} values.
+ * Tracks how long the metadata owners have not responded to this coordinator. Times are {@link
+ * System#nanoTime} values.
  *
- * @param pendingSince the time of the oldest request since the last response, or null if there is none
+ * @param pendingSince the time of the oldest request since the last response, or null if there is
+ *     none
  */
 public record MetadataContact(@Nullable Long pendingSince) {
 
@@ -18,7 +21,9 @@ public record MetadataContact(@Nullable Long pendingSince) {
         return pendingSince != null ? this : new MetadataContact(now);
     }
 
-    /** Records a response or a change from a quorum, which shows that a promotion can be committed. */
+    /**
+     * Records a response or a change from a quorum, which shows that a promotion can be committed.
+     */
     public MetadataContact onResponse() {
         return NONE_PENDING;
     }
@@ -26,10 +31,16 @@ public record MetadataContact(@Nullable Long pendingSince) {
     /**
      * Returns why no promotion is possible, or empty if one may still happen.
      *
-     * @param detectionTime how long the metadata owners may be unresponsive before they count as unavailable
+     * @param detectionTime how long the metadata owners may be unresponsive before they count as
+     *     unavailable
      */
     public Optional<String> noPromotionReason(Duration detectionTime, long now) {
-        if (pendingSince == null || now - pendingSince < detectionTime.toNanos()) return Optional.empty();
-        return Optional.of("the metadata owners have not responded for " + Duration.ofNanos(now - pendingSince).toMillis() + " ms, so no new primary can be promoted");
+        if (pendingSince == null || now - pendingSince < detectionTime.toNanos()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the metadata owners have not responded for "
+                        + Duration.ofNanos(now - pendingSince).toMillis()
+                        + " ms, so no new primary can be promoted");
     }
 }

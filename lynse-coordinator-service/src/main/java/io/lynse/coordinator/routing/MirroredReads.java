@@ -8,6 +8,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps replicas warm by occasionally repeating a read on one replica of each group, in the background. MongoDB has the same feature under the same name. Without it, a newly promoted replica would load its indexes and JIT-compile its code while all clients wait.
+ * Keeps replicas warm by occasionally repeating a read on one replica of each group, in the
+ * background. MongoDB has the same feature under the same name. Without it, a newly promoted
+ * replica would load its indexes and JIT-compile its code while all clients wait.
  *
- * <p>One read runs at a time, followed by a long pause, so the cost to a replica does not depend on the load. Each group has its own pause, which ends when the group changes. One slow, cold replica therefore cannot keep another one cold. Thread-safe.
+ * <p>One read runs at a time, followed by a long pause, so the cost to a replica does not depend on
+ * the load. Each group has its own pause, which ends when the group changes. One slow, cold replica
+ * therefore cannot keep another one cold. Thread-safe.
  */
 final class MirroredReads {
 
@@ -30,7 +35,10 @@ final class MirroredReads {
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
 
-    /** Caps the pause, because a cold replica's first read takes seconds and it needs several to warm up. */
+    /**
+     * Caps the pause, because a cold replica's first read takes seconds and it needs several to
+     * warm up.
+     */
     private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
 
     /** The pause as a multiple of the mirrored read's duration. */
@@ -68,15 +76,22 @@ final class MirroredReads {
      * @param elapsed the duration of the original read
      */
     void offer(List<ShardGroupId> groups, Duration elapsed, GroupReads.Attempt<?> read) {
-        if (elapsed.compareTo(MIRRORED_DURATION_MAX) > 0 || groups.stream().noneMatch(this::isDue) || !running.compareAndSet(false, true)) return;
+        if (elapsed.compareTo(MIRRORED_DURATION_MAX) > 0
+                || groups.stream().noneMatch(this::isDue)
+                || !running.compareAndSet(false, true)) {
+            return;
+        }
         try {
-            threads.execute(() -> {
-                try {
-                    for (ShardGroupId group : groups) if (isDue(group)) mirror(caller.image().group(group), read);
-                } finally {
-                    running.set(false);
-                }
-            });
+            threads.execute(
+                    () -> {
+                        try {
+                            for (ShardGroupId group : groups) {
+                                if (isDue(group)) mirror(caller.image().group(group), read);
+                            }
+                        } finally {
+                            running.set(false);
+                        }
+                    });
         } catch (RejectedExecutionException closing) {
             // The coordinator is shutting down.
         }
@@ -84,7 +99,9 @@ final class MirroredReads {
 
     private boolean isDue(ShardGroupId group) {
         Pause pause = pauses.get(group);
-        return pause == null || nanos.getAsLong() - pause.endsNanos() >= 0 || pause.version() != caller.image().group(group).version();
+        return pause == null
+                || nanos.getAsLong() - pause.endsNanos() >= 0
+                || pause.version() != caller.image().group(group).version();
     }
 
     private void mirror(ShardGroupImage group, GroupReads.Attempt<?> read) {
@@ -93,20 +110,39 @@ final class MirroredReads {
             readFromReplica(group, read);
         } finally {
             long now = nanos.getAsLong();
-            pauses.put(group.id(), new Pause(group.version(), now + Math.clamp(PAUSE_FACTOR * (now - start), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
+            pauses.put(
+                    group.id(),
+                    new Pause(
+                            group.version(),
+                            now
+                                    + Math.clamp(
+                                            PAUSE_FACTOR * (now - start),
+                                            PAUSE_MIN.toNanos(),
+                                            PAUSE_MAX.toNanos())));
         }
     }
 
     private void readFromReplica(ShardGroupImage group, GroupReads.Attempt<?> read) {
         ShardGroupId id = group.id();
-        List<MemberImage> replicas = group.activeMembers().stream()
-                .filter(member -> !member.equals(group.primary()) && member.bound() && !caller.failureReports().isUnresponsive(member.uri()))
-                .toList();
+        List<MemberImage> replicas =
+                group.activeMembers().stream()
+                        .filter(
+                                member ->
+                                        !member.equals(group.primary())
+                                                && member.bound()
+                                                && !caller.failureReports()
+                                                        .isUnresponsive(member.uri()))
+                        .toList();
         if (replicas.isEmpty()) return;
         MemberImage replica = replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
-        var fence = new ReadFence(id, group.epoch(), Confirmation.NONE); // unconfirmed, so the primary is not involved
+        // Unconfirmed, so the primary is not involved.
+        var fence = new ReadFence(id, group.epoch(), Confirmation.NONE);
         try {
-            caller.call(new GroupFence(id, group.epoch()), replica.uri(), true, node -> read.run(node, fence, Deadline.after(READ_TIMEOUT)));
+            caller.call(
+                    new GroupFence(id, group.epoch()),
+                    replica.uri(),
+                    true,
+                    node -> read.run(node, fence, Deadline.after(READ_TIMEOUT)));
         } catch (LynseException ignored) {
             // Ignore the failure. The client already has its result.
         }

@@ -13,16 +13,23 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.function.Function;
 
-/** Makes single calls to nodes for both reads and writes, and cancels in-flight calls that can no longer succeed. */
+/**
+ * Makes single calls to nodes for both reads and writes, and cancels in-flight calls that can no
+ * longer succeed.
+ */
 final class NodeCaller implements AutoCloseable {
 
     /** The interval between checks of the in-flight calls. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    /** A call that takes longer may have reached a hung node. The node is then reported for an early probe, and again at this interval. */
+    /**
+     * A call that takes longer may have reached a hung node. The node is then reported for an early
+     * probe, and again at this interval.
+     */
     private static final Duration SLOW_CALL_THRESHOLD = Duration.ofMillis(300);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -65,21 +72,29 @@ final class NodeCaller implements AutoCloseable {
      */
     <T> T call(GroupFence fence, String uri, boolean replaceable, Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
-        return inFlight.run(new Call(fence, uri, node.transport(), replaceable), this::shouldCancel, () -> call.apply(node));
+        return inFlight.run(
+                new Call(fence, uri, node.transport(), replaceable),
+                this::shouldCancel,
+                () -> call.apply(node));
     }
 
     /** Reports a failed attempt to the health monitor. */
     void reportFailure(ShardGroupId group, String uri, LynseError failure) {
         switch (failure) {
             case LynseError.NotFound _ -> failureReports.reportCatalog(group);
-            case LynseError.Overloaded _, LynseError.InvalidArgument _ -> {} // the node is healthy: it is busy, or the request is invalid
+            // The node is healthy: it is busy, or the request is invalid.
+            case LynseError.Overloaded _, LynseError.InvalidArgument _ -> {}
             default -> failureReports.reportNode(uri);
         }
     }
 
-    /** Returns an Unavailable error. Prefers the monitor's reason, which can be more specific than the attempt's, for example a wrong API key. */
+    /**
+     * Returns an Unavailable error. Prefers the monitor's reason, which can be more specific than
+     * the attempt's, for example a wrong API key.
+     */
     LynseError unavailable(ShardGroupId group, LynseError failure) {
-        return new LynseError.Unavailable("shard group " + group + ": " + reason(group, failure), RETRY_AFTER);
+        return new LynseError.Unavailable(
+                "shard group " + group + ": " + reason(group, failure), RETRY_AFTER);
     }
 
     String reason(ShardGroupId group, LynseError failure) {
@@ -87,11 +102,20 @@ final class NodeCaller implements AutoCloseable {
         return monitorReason.isEmpty() ? failure.message() : monitorReason;
     }
 
-    /** Adds the group's name to timeouts and unknown outcomes. The group's own rejections stay unchanged, because clients match their text. */
+    /**
+     * Adds the group's name to timeouts and unknown outcomes. The group's own rejections stay
+     * unchanged, because clients match their text.
+     */
     static LynseException withGroupName(ShardGroupId group, LynseException failed) {
         return switch (failed.error()) {
-            case LynseError.OutcomeUnknown(String reason) -> new LynseException(new LynseError.OutcomeUnknown("shard group " + group + ": " + reason), failed);
-            case LynseError.DeadlineExceeded(String reason) -> new LynseException(new LynseError.DeadlineExceeded("shard group " + group + ": " + reason), failed);
+            case LynseError.OutcomeUnknown(String reason) ->
+                    new LynseException(
+                            new LynseError.OutcomeUnknown("shard group " + group + ": " + reason),
+                            failed);
+            case LynseError.DeadlineExceeded(String reason) ->
+                    new LynseException(
+                            new LynseError.DeadlineExceeded("shard group " + group + ": " + reason),
+                            failed);
             default -> failed;
         };
     }
@@ -103,7 +127,8 @@ final class NodeCaller implements AutoCloseable {
             image = authority.awaitNewer(image, Deadline.after(CHECK_INTERVAL));
             inFlight.cancelIf(this::shouldCancel);
             if (!nextSlowCheck.passed()) continue;
-            inFlight.nodesWithCallsOlderThan(SLOW_CALL_THRESHOLD).forEach(failureReports::reportNode);
+            inFlight.nodesWithCallsOlderThan(SLOW_CALL_THRESHOLD)
+                    .forEach(failureReports::reportNode);
             nextSlowCheck = Deadline.after(SLOW_CALL_THRESHOLD);
         }
     }
@@ -112,16 +137,20 @@ final class NodeCaller implements AutoCloseable {
      * Returns whether to cancel a call, which is the case if any of these holds:
      *
      * <ul>
-     * <li>The group has a new epoch, so the node will reject the call or is hung.
-     * <li>The node's gRPC port has become unreachable, so the next attempt must use HTTP.
-     * <li>The node is unresponsive, and another member can serve the call.
+     *   <li>The group has a new epoch, so the node will reject the call or is hung.
+     *   <li>The node's gRPC port has become unreachable, so the next attempt must use HTTP.
+     *   <li>The node is unresponsive, and another member can serve the call.
      * </ul>
      */
     private boolean shouldCancel(Call call) {
         ShardGroupImage group = authority.image().groups().get(call.fence().group());
         boolean superseded = group != null && group.epoch().compareTo(call.fence().epoch()) > 0;
-        boolean transportChanged = call.transport() == Transport.GRPC && shards.at(call.uri()).transport() == Transport.HTTP;
-        return superseded || transportChanged || call.replaceable() && failureReports.isUnresponsive(call.uri());
+        boolean transportChanged =
+                call.transport() == Transport.GRPC
+                        && shards.at(call.uri()).transport() == Transport.HTTP;
+        return superseded
+                || transportChanged
+                || call.replaceable() && failureReports.isUnresponsive(call.uri());
     }
 
     @Override

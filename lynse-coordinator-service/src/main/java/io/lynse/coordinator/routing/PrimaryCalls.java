@@ -12,13 +12,20 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Runs the retry loop of a call to a group's current primary. {@link WriteAttempts} makes the decisions. */
+/**
+ * Runs the retry loop of a call to a group's current primary. {@link WriteAttempts} makes the
+ * decisions.
+ */
 final class PrimaryCalls {
 
-    /** The minimum time left for a retry after a rejection. A retry that timed out would turn a definite rejection into an unknown outcome. */
+    /**
+     * The minimum time left for a retry after a rejection. A retry that timed out would turn a
+     * definite rejection into an unknown outcome.
+     */
     private static final Duration ATTEMPT_TIME_MIN = Duration.ofMillis(100);
 
     private final NodeCaller caller;
@@ -45,19 +52,35 @@ final class PrimaryCalls {
      * Calls the primary until it succeeds or fails permanently.
      *
      * @param isFinal selects normally retryable errors that must not be retried
-     * @throws LynseException the rejection; NotFound if the target was dropped; Unavailable or Overloaded if the call was certainly not applied within the retry timeout; OutcomeUnknown at the deadline
+     * @throws LynseException the rejection; NotFound if the target was dropped; Unavailable or
+     *     Overloaded if the call was certainly not applied within the retry timeout; OutcomeUnknown
+     *     at the deadline
      */
-    <T> T callWithRetry(ShardGroupId group, Duration attemptTimeout, Deadline deadline, Predicate<LynseError> isFinal, Attempt<EntryOutcome<T>> attempt) {
+    <T> T callWithRetry(
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Predicate<LynseError> isFinal,
+            Attempt<EntryOutcome<T>> attempt) {
         try (var request = caller.slowRequestLog().begin(group)) {
             return callWithRetry(group, attemptTimeout, deadline, isFinal, attempt, request);
         }
     }
 
     private <T> T callWithRetry(
-            ShardGroupId group, Duration attemptTimeout, Deadline deadline, Predicate<LynseError> isFinal, Attempt<EntryOutcome<T>> attempt,
+            ShardGroupId group,
+            Duration attemptTimeout,
+            Deadline deadline,
+            Predicate<LynseError> isFinal,
+            Attempt<EntryOutcome<T>> attempt,
             SlowRequestLog.Request request) {
         if (deadline.passed()) {
-            throw new LynseException(new LynseError.Unavailable("the request's deadline passed before it was sent to shard group " + group + "", Duration.ofSeconds(1)));
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the request's deadline passed before it was sent to shard group "
+                                    + group
+                                    + "",
+                            Duration.ofSeconds(1)));
         }
         Deadline retryDeadline = deadline.atMost(retryTimeout);
         Lsn committedBefore = Lsn.NONE;
@@ -70,45 +93,84 @@ final class PrimaryCalls {
                 case Next.Send(MemberImage primary, var epoch) -> {
                     Verdict verdict;
                     var baseFence = new GroupFence(group, epoch);
-                    if (!attempts.mayBeAppended()) committedBefore = caller.failureReports().committedLsn(group); // no attempt has been appended yet
-                    // Omit the LSN if no member has reported one. With LSN 0, any long log would reject the retry as outside its deduplication window.
-                    GroupFence fence = attempts.mayBeAppended() && !committedBefore.equals(Lsn.NONE) ? baseFence.asRetry(committedBefore) : baseFence;
+                    // No attempt has been appended yet.
+                    if (!attempts.mayBeAppended()) {
+                        committedBefore = caller.failureReports().committedLsn(group);
+                    }
+                    // Omit the LSN if no member has reported one. With LSN 0, any long log would
+                    // reject the retry as outside its deduplication window.
+                    GroupFence fence =
+                            attempts.mayBeAppended() && !committedBefore.equals(Lsn.NONE)
+                                    ? baseFence.asRetry(committedBefore)
+                                    : baseFence;
                     try {
-                        EntryOutcome<T> outcome = caller.call(
-                                fence, primary.uri(), false, node -> attempt.run(node, fence, deadline.atMost(attemptTimeout)));
-                        if (!(outcome instanceof EntryOutcome.Rejected<T>(LynseError rejection))) return outcome.orThrow();
+                        EntryOutcome<T> outcome =
+                                caller.call(
+                                        fence,
+                                        primary.uri(),
+                                        false,
+                                        node ->
+                                                attempt.run(
+                                                        node,
+                                                        fence,
+                                                        deadline.atMost(attemptTimeout)));
+                        if (!(outcome instanceof EntryOutcome.Rejected<T>(LynseError rejection))) {
+                            return outcome.orThrow();
+                        }
                         failure = rejection;
                         verdict = attempts.onApplyFailed(rejection, epoch);
                     } catch (LynseException failed) {
                         failure = failed.error();
-                        verdict = failure instanceof LynseError.OutcomeUnknown ? new Verdict.Retry(attempts.onUnknownOutcome()) : attempts.onRejected(failure, epoch);
+                        verdict =
+                                failure instanceof LynseError.OutcomeUnknown
+                                        ? new Verdict.Retry(attempts.onUnknownOutcome())
+                                        : attempts.onRejected(failure, epoch);
                     }
-                    if (!(verdict instanceof Verdict.Retry(WriteAttempts next)) || isFinal.test(failure)) throw NodeCaller.withGroupName(group, new LynseException(failure));
+                    if (!(verdict instanceof Verdict.Retry(WriteAttempts next))
+                            || isFinal.test(failure)) {
+                        throw NodeCaller.withGroupName(group, new LynseException(failure));
+                    }
                     attempts = next;
                     caller.reportFailure(group, primary.uri(), failure);
                 }
                 case Next.Wait() -> {
                     String uri = image.group(group).primary().uri();
-                    failure = new LynseError.Unavailable(uri + " has not joined the cluster yet", Duration.ofSeconds(1));
+                    failure =
+                            new LynseError.Unavailable(
+                                    uri + " has not joined the cluster yet", Duration.ofSeconds(1));
                     caller.failureReports().reportNode(uri);
                 }
             }
             request.recordFailure(failure);
             // An interrupted thread stops, because it could not back off.
             boolean expired = attempts.mayBeAppended() ? deadline.passed() : retryDeadline.passed();
-            if (expired || Thread.currentThread().isInterrupted()) throw new LynseException(finalError(group, attempts, failure));
-            if (WriteAttempts.isMissingFromGroup(failure)) refresher.requestRefresh(); // the target may have been dropped without the image showing it yet
-            image = caller.awaitNewer(image, backoff.nextDelay(failure, image.group(group).epoch()), attempts.mayBeAppended() ? deadline : retryDeadline);
+            if (expired || Thread.currentThread().isInterrupted()) {
+                throw new LynseException(finalError(group, attempts, failure));
+            }
+            // The target may have been dropped without the image showing it yet.
+            if (WriteAttempts.isMissingFromGroup(failure)) refresher.requestRefresh();
+            image =
+                    caller.awaitNewer(
+                            image,
+                            backoff.nextDelay(failure, image.group(group).epoch()),
+                            attempts.mayBeAppended() ? deadline : retryDeadline);
             if (WriteAttempts.isDropped(failure, image)) throw new LynseException(failure);
-            boolean tooLateToRetry = !attempts.mayBeAppended() && deadline.remainingNanos() < ATTEMPT_TIME_MIN.toNanos();
+            boolean tooLateToRetry =
+                    !attempts.mayBeAppended()
+                            && deadline.remainingNanos() < ATTEMPT_TIME_MIN.toNanos();
             if (tooLateToRetry) throw new LynseException(finalError(group, attempts, failure));
         }
     }
 
     private LynseError finalError(ShardGroupId group, WriteAttempts attempts, LynseError failure) {
         if (attempts.mayBeAppended()) {
-            return new LynseError.OutcomeUnknown(attempts.deadlineError(group.value()).message() + ": " + caller.reason(group, failure));
+            return new LynseError.OutcomeUnknown(
+                    attempts.deadlineError(group.value()).message()
+                            + ": "
+                            + caller.reason(group, failure));
         }
-        return failure instanceof LynseError.Overloaded ? failure : caller.unavailable(group, failure);
+        return failure instanceof LynseError.Overloaded
+                ? failure
+                : caller.unavailable(group, failure);
     }
 }

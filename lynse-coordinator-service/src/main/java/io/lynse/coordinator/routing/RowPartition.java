@@ -5,6 +5,7 @@ import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Ids;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.ArrayList;
 import java.util.List;
 

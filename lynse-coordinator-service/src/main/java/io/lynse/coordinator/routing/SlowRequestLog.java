@@ -2,15 +2,20 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Logs the failed attempts that delayed a slow request, which are otherwise not recorded anywhere. Logging is rate-limited per group, because an outage delays many requests at once. Thread-safe. */
+/**
+ * Logs the failed attempts that delayed a slow request, which are otherwise not recorded anywhere.
+ * Logging is rate-limited per group, because an outage delays many requests at once. Thread-safe.
+ */
 final class SlowRequestLog {
 
     private static final Logger log = LoggerFactory.getLogger(SlowRequestLog.class);
@@ -49,20 +54,31 @@ final class SlowRequestLog {
         /** Records a failed attempt. */
         void recordFailure(LynseError failure) {
             waited = Duration.ofNanos(nanos.getAsLong() - startNanos);
-            if (reasons.size() < REASONS_MAX || reasons.containsKey(failure.message())) reasons.merge(failure.message(), 1, Integer::sum);
+            if (reasons.size() < REASONS_MAX || reasons.containsKey(failure.message())) {
+                reasons.merge(failure.message(), 1, Integer::sum);
+            }
         }
 
-        /** Logs the request if it was slow, whatever its outcome. Only the time until the last failed attempt counts. */
+        /**
+         * Logs the request if it was slow, whatever its outcome. Only the time until the last
+         * failed attempt counts.
+         */
         @Override
         public void close() {
             if (waited.compareTo(SLOW_THRESHOLD) < 0 || !tryAcquireLogSlot(group)) return;
-            log.atWarn().addKeyValue("group", group).addKeyValue("millis", waited.toMillis()).addKeyValue("attempts_in_vain", reasons).log("request was delayed by retries to its shard group");
+            log.atWarn()
+                    .addKeyValue("group", group)
+                    .addKeyValue("millis", waited.toMillis())
+                    .addKeyValue("attempts_in_vain", reasons)
+                    .log("request was delayed by retries to its shard group");
         }
     }
 
     private boolean tryAcquireLogSlot(ShardGroupId group) {
         long now = nanos.getAsLong();
         Long before = lastLoggedAt.putIfAbsent(group, now);
-        return before == null || now - before >= LOG_INTERVAL.toNanos() && lastLoggedAt.replace(group, before, now);
+        return before == null
+                || now - before >= LOG_INTERVAL.toNanos()
+                        && lastLoggedAt.replace(group, before, now);
     }
 }

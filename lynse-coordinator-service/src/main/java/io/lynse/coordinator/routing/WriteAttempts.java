@@ -5,16 +5,21 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+
 /**
- * The retry state of one write to one group. Every attempt carries the same write id, so a group that has already applied the write returns its cached result.
+ * The retry state of one write to one group. Every attempt carries the same write id, so a group
+ * that has already applied the write returns its cached result.
  *
- * @param mayBeAppended whether an earlier attempt got no response; if so, a later rejection does not make the outcome definite
+ * @param mayBeAppended whether an earlier attempt got no response; if so, a later rejection does
+ *     not make the outcome definite
  * @param lastRejectedEpoch the epoch of the last rejected attempt, or {@link Epoch#NONE}
  */
-public record WriteAttempts(boolean mayBeAppended, Epoch lastRejectedEpoch, @Nullable LynseError lastRejection) {
+public record WriteAttempts(
+        boolean mayBeAppended, Epoch lastRejectedEpoch, @Nullable LynseError lastRejection) {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -43,29 +48,51 @@ public record WriteAttempts(boolean mayBeAppended, Epoch lastRejectedEpoch, @Nul
     /** Handles a response that says that the entry was not appended. */
     public Verdict onRejected(LynseError error, Epoch epoch) {
         return switch (error) {
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _, LynseError.Unavailable _, LynseError.Overloaded _ ->
-                new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
-            case LynseError.NotFound _ when isMissingFromGroup(error) -> new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
-            // Any primary would reject this request. The outcome is still uncertain if an earlier attempt got no response.
-            default -> mayBeAppended ? new Verdict.Retry(new WriteAttempts(true, epoch, error)) : new Verdict.Failed(error);
+            case LynseError.NotPrimary _,
+                    LynseError.StaleEpoch _,
+                    LynseError.Unavailable _,
+                    LynseError.Overloaded _ ->
+                    new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
+            case LynseError.NotFound _ when isMissingFromGroup(error) ->
+                    new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error));
+            // Any primary would reject this request. The outcome is still uncertain if an earlier
+            // attempt got no response.
+            default ->
+                    mayBeAppended
+                            ? new Verdict.Retry(new WriteAttempts(true, epoch, error))
+                            : new Verdict.Failed(error);
         };
     }
 
-    /** Handles an entry that was appended and then rejected on apply. Every attempt gets the same cached result, except for a missing collection or database, which is not cached. */
+    /**
+     * Handles an entry that was appended and then rejected on apply. Every attempt gets the same
+     * cached result, except for a missing collection or database, which is not cached.
+     */
     public Verdict onApplyFailed(LynseError error, Epoch epoch) {
-        return isMissingFromGroup(error) ? new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error)) : new Verdict.Failed(error);
+        return isMissingFromGroup(error)
+                ? new Verdict.Retry(new WriteAttempts(mayBeAppended, epoch, error))
+                : new Verdict.Failed(error);
     }
 
-    /** Returns whether the group lacks a collection or database, for example because it was down when that was created. */
+    /**
+     * Returns whether the group lacks a collection or database, for example because it was down
+     * when that was created.
+     */
     static boolean isMissingFromGroup(LynseError error) {
-        return error instanceof LynseError.NotFound(String kind, _) && (kind.equals("collection") || kind.equals("database"));
+        return error instanceof LynseError.NotFound(String kind, _)
+                && (kind.equals("collection") || kind.equals("database"));
     }
 
-    /** Returns whether the missing collection or database has been dropped from the metadata. It never returns, and anything that the group appended for it was dropped too. */
+    /**
+     * Returns whether the missing collection or database has been dropped from the metadata. It
+     * never returns, and anything that the group appended for it was dropped too.
+     */
     static boolean isDropped(LynseError error, ClusterImage image) {
         if (!(error instanceof LynseError.NotFound(String kind, String name))) return false;
         return switch (kind) {
-            case "collection" -> image.collections().values().stream().noneMatch(collection -> collection.id().toString().equals(name));
+            case "collection" ->
+                    image.collections().values().stream()
+                            .noneMatch(collection -> collection.id().toString().equals(name));
             case "database" -> !image.databases().contains(name);
             default -> false;
         };
@@ -83,7 +110,13 @@ public record WriteAttempts(boolean mayBeAppended, Epoch lastRejectedEpoch, @Nul
 
     /** Returns the error to report when the deadline has passed. */
     public LynseError deadlineError(String group) {
-        if (mayBeAppended) return new LynseError.OutcomeUnknown("shard group " + group + " did not confirm the write in time");
-        return lastRejection != null ? lastRejection : new LynseError.Unavailable("shard group " + group + " did not respond in time", RETRY_AFTER);
+        if (mayBeAppended) {
+            return new LynseError.OutcomeUnknown(
+                    "shard group " + group + " did not confirm the write in time");
+        }
+        return lastRejection != null
+                ? lastRejection
+                : new LynseError.Unavailable(
+                        "shard group " + group + " did not respond in time", RETRY_AFTER);
     }
 }

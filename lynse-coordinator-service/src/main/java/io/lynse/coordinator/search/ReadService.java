@@ -19,6 +19,7 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,19 +31,32 @@ import java.util.stream.Stream;
 /** Reads rows and statistics from all shard groups of a collection. */
 public final class ReadService {
 
-    /** For reads whose cost grows with the collection or the result. Listing field names scans every row. */
-    private static final AttemptTimeouts SCAN_TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(30));
+    /**
+     * For reads whose cost grows with the collection or the result. Listing field names scans every
+     * row.
+     */
+    private static final AttemptTimeouts SCAN_TIMEOUTS =
+            AttemptTimeouts.fixed(Duration.ofSeconds(30));
 
-    /** For reads of a few rows or of counts. It is short, so that a lost response is retried well before the client times out. */
-    private static final AttemptTimeouts LOOKUP_TIMEOUTS = new AttemptTimeouts(Duration.ofSeconds(5), SCAN_TIMEOUTS.last());
+    /**
+     * For reads of a few rows or of counts. It is short, so that a lost response is retried well
+     * before the client times out.
+     */
+    private static final AttemptTimeouts LOOKUP_TIMEOUTS =
+            new AttemptTimeouts(Duration.ofSeconds(5), SCAN_TIMEOUTS.last());
 
-    /** For filtered reads, because a new filter scans the fields of every row. The last attempt may use the request's whole deadline. */
-    static final AttemptTimeouts FILTERED_TIMEOUTS = new AttemptTimeouts(SCAN_TIMEOUTS.usual(), Duration.ofDays(1));
+    /**
+     * For filtered reads, because a new filter scans the fields of every row. The last attempt may
+     * use the request's whole deadline.
+     */
+    static final AttemptTimeouts FILTERED_TIMEOUTS =
+            new AttemptTimeouts(SCAN_TIMEOUTS.usual(), Duration.ofDays(1));
 
     private static final int FEW_ROWS = 1000;
 
     /** The size limit for the ids in one call. The last id can exceed it by up to 96 KB. */
     private static final int IDS_BYTES_MAX = 1 << 20;
+
     private static final int ID_BYTES = 10;
     private static final int UTF8_BYTES_MAX = 3; // per Java char
 
@@ -56,45 +70,100 @@ public final class ReadService {
      * Reads the selected rows.
      *
      * @param memory holds the result
-     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
+     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id
+     *     is missing
      */
     public Rows read(
-            CollectionImage collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext context, Deadline deadline) {
-        Rows rows = readAndMerge(selection, new ReadParams(collection, withVectors, withFields, memory, context, deadline));
+            CollectionImage collection,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        Rows rows =
+                readAndMerge(
+                        selection,
+                        new ReadParams(
+                                collection, withVectors, withFields, memory, context, deadline));
         if (rows.size() > 0 || !withVectors) return rows;
         // An empty result still reports the vector dimension.
-        return new Rows(rows.ids(), new Vectors(0, collection.dimension(), ElementType.FLOAT32, ByteBuffer.allocate(0)), rows.fields(), rows.stamps());
+        return new Rows(
+                rows.ids(),
+                new Vectors(0, collection.dimension(), ElementType.FLOAT32, ByteBuffer.allocate(0)),
+                rows.fields(),
+                rows.stamps());
     }
 
     /** The parameters that all calls of one read share. */
     private record ReadParams(
-            CollectionImage collection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext context, Deadline deadline) {}
+            CollectionImage collection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {}
 
     private Rows readAndMerge(RowSelection selection, ReadParams params) {
         return switch (selection) {
             case RowSelection.ById(Ids ids) -> byId(ids, params);
-            case RowSelection.Head(int n) -> RowsMerge.head(readAllGroups(selection, params), n, params.memory);
-            case RowSelection.Tail(int n) -> RowsMerge.tail(readAllGroups(selection, params), n, params.memory);
-            case RowSelection.Deleted(), RowSelection.Where(_) -> RowsMerge.byStamp(readAllGroups(selection, params), params.memory);
+            case RowSelection.Head(int n) ->
+                    RowsMerge.head(readAllGroups(selection, params), n, params.memory);
+            case RowSelection.Tail(int n) ->
+                    RowsMerge.tail(readAllGroups(selection, params), n, params.memory);
+            case RowSelection.Deleted(), RowSelection.Where(_) ->
+                    RowsMerge.byStamp(readAllGroups(selection, params), params.memory);
         };
     }
 
     /** Returns whether a row has this id, even if it has a tombstone. */
-    public boolean hasRow(CollectionImage collection, Ids id, ReadContext context, Deadline deadline) {
+    public boolean hasRow(
+            CollectionImage collection, Ids id, ReadContext context, Deadline deadline) {
         if (!id.get(0).isStorable()) return false;
         var part = RowPartition.of(collection, id).getFirst();
-        return readGroup(part.group(), new RowSelection.ById(id), new ReadParams(collection, false, false, RequestMemory.unbounded(), context, deadline)).size() > 0;
+        return readGroup(
+                                part.group(),
+                                new RowSelection.ById(id),
+                                new ReadParams(
+                                        collection,
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        context,
+                                        deadline))
+                        .size()
+                > 0;
     }
 
     private Rows byId(Ids ids, ReadParams params) {
         for (RowId id : ids.toList()) if (!id.isStorable()) throw missing(id);
         Ids distinct = distinct(ids);
-        List<Part> parts = RowPartition.of(params.collection, distinct).stream().flatMap(part -> splitBySize(part, distinct)).toList();
+        List<Part> parts =
+                RowPartition.of(params.collection, distinct).stream()
+                        .flatMap(part -> splitBySize(part, distinct))
+                        .toList();
         long start = System.nanoTime();
-        List<Rows> found = groups.allOrThrow(parts, part -> readGroup(part.group(), new RowSelection.ById(distinct.pick(part.rows())), params));
+        List<Rows> found =
+                groups.allOrThrow(
+                        parts,
+                        part ->
+                                readGroup(
+                                        part.group(),
+                                        new RowSelection.ById(distinct.pick(part.rows())),
+                                        params));
         if (ids.size() == 1) {
-            groups.mirrorRead(parts.getFirst().group(), Duration.ofNanos(System.nanoTime() - start), (node, fence, attempt) -> node.readRows(
-                    fence, params.collection.id(), new RowSelection.ById(distinct), params.withVectors, false, RequestMemory.unbounded(), attempt));
+            groups.mirrorRead(
+                    parts.getFirst().group(),
+                    Duration.ofNanos(System.nanoTime() - start),
+                    (node, fence, attempt) ->
+                            node.readRows(
+                                    fence,
+                                    params.collection.id(),
+                                    new RowSelection.ById(distinct),
+                                    params.withVectors,
+                                    false,
+                                    RequestMemory.unbounded(),
+                                    attempt));
         }
         return switch (RowsMerge.byIds(found, ids, params.memory)) {
             case RowsMerge.Lookup.All(Rows rows) -> rows;
@@ -103,7 +172,9 @@ public final class ReadService {
     }
 
     private static LynseException missing(RowId id) {
-        return new LynseException(LynseError.invalid("ids", "Invalid argument: external id " + id + " does not exist"));
+        return new LynseException(
+                LynseError.invalid(
+                        "ids", "Invalid argument: external id " + id + " does not exist"));
     }
 
     /** Splits a part so that the ids of each call fit in one message. */
@@ -112,7 +183,10 @@ public final class ReadService {
         int from = 0;
         int bytes = 0;
         for (int i = 0; i < part.rows().length; i++) {
-            bytes += ids.get(part.rows()[i]) instanceof RowId.TextId(String text) ? ID_BYTES + UTF8_BYTES_MAX * text.length() : ID_BYTES;
+            bytes +=
+                    ids.get(part.rows()[i]) instanceof RowId.TextId(String text)
+                            ? ID_BYTES + UTF8_BYTES_MAX * text.length()
+                            : ID_BYTES;
             if (bytes < IDS_BYTES_MAX && i < part.rows().length - 1) continue;
             parts.add(new Part(part.group(), Arrays.copyOfRange(part.rows(), from, i + 1)));
             from = i + 1;
@@ -127,29 +201,66 @@ public final class ReadService {
     }
 
     private List<Rows> readAllGroups(RowSelection selection, ReadParams params) {
-        return groups.allOrThrow(params.collection.table().groups(), group -> readGroup(group, selection, params));
+        return groups.allOrThrow(
+                params.collection.table().groups(), group -> readGroup(group, selection, params));
     }
 
     private Rows readGroup(ShardGroupId group, RowSelection selection, ReadParams params) {
-        AttemptTimeouts timeouts = switch (selection) {
-            case RowSelection.ById(Ids ids) when ids.size() <= FEW_ROWS -> LOOKUP_TIMEOUTS;
-            case RowSelection.Where _ -> FILTERED_TIMEOUTS;
-            default -> SCAN_TIMEOUTS;
-        };
+        AttemptTimeouts timeouts =
+                switch (selection) {
+                    case RowSelection.ById(Ids ids) when ids.size() <= FEW_ROWS -> LOOKUP_TIMEOUTS;
+                    case RowSelection.Where _ -> FILTERED_TIMEOUTS;
+                    default -> SCAN_TIMEOUTS;
+                };
         // Hold the memory, because in-flight reads can outlive an abandoned request.
-        return params.memory.whileRetained(() -> groups.read(group, timeouts, params.context, params.deadline, (node, fence, attempt) -> node.readRows(
-                fence, params.collection.id(), selection, params.withVectors, params.withFields, params.memory, attempt)));
+        return params.memory.whileRetained(
+                () ->
+                        groups.read(
+                                group,
+                                timeouts,
+                                params.context,
+                                params.deadline,
+                                (node, fence, attempt) ->
+                                        node.readRows(
+                                                fence,
+                                                params.collection.id(),
+                                                selection,
+                                                params.withVectors,
+                                                params.withFields,
+                                                params.memory,
+                                                attempt)));
     }
 
-    /** Returns the statistics summed over all groups. The collection's settings come from the metadata. */
-    public CollectionStats stats(CollectionImage collection, boolean withFieldNames, ReadContext context, Deadline deadline) {
-        return combineStats(collection, statsPerGroup(collection, withFieldNames, context, deadline));
+    /**
+     * Returns the statistics summed over all groups. The collection's settings come from the
+     * metadata.
+     */
+    public CollectionStats stats(
+            CollectionImage collection,
+            boolean withFieldNames,
+            ReadContext context,
+            Deadline deadline) {
+        return combineStats(
+                collection, statsPerGroup(collection, withFieldNames, context, deadline));
     }
 
     /** Returns the statistics of each group, in the order of the collection's groups. */
-    public List<CollectionStats> statsPerGroup(CollectionImage collection, boolean withFieldNames, ReadContext context, Deadline deadline) {
-        return groups.allOrThrow(collection.table().groups(), group -> groups.read(
-                group, withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS, context, deadline, (node, fence, attempt) -> node.describe(fence, collection.id(), withFieldNames, attempt)));
+    public List<CollectionStats> statsPerGroup(
+            CollectionImage collection,
+            boolean withFieldNames,
+            ReadContext context,
+            Deadline deadline) {
+        return groups.allOrThrow(
+                collection.table().groups(),
+                group ->
+                        groups.read(
+                                group,
+                                withFieldNames ? SCAN_TIMEOUTS : LOOKUP_TIMEOUTS,
+                                context,
+                                deadline,
+                                (node, fence, attempt) ->
+                                        node.describe(
+                                                fence, collection.id(), withFieldNames, attempt)));
     }
 
     static CollectionStats combineStats(CollectionImage collection, List<CollectionStats> groups) {

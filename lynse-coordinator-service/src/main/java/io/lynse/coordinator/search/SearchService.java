@@ -14,15 +14,20 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Searches all shard groups of a collection and merges their results. If any group is unavailable, the search fails instead of returning partial results. */
+/**
+ * Searches all shard groups of a collection and merges their results. If any group is unavailable,
+ * the search fails instead of returning partial results.
+ */
 public final class SearchService {
 
     /** The timeout of one search on one member. */
-    private static final AttemptTimeouts SEARCH_TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(5));
+    private static final AttemptTimeouts SEARCH_TIMEOUTS =
+            AttemptTimeouts.fixed(Duration.ofSeconds(5));
 
     /** Extra time for each query of a batch, sized for ten million rows per group. */
     private static final Duration TIMEOUT_PER_QUERY = Duration.ofMillis(20);
@@ -48,17 +53,41 @@ public final class SearchService {
      *
      * @param memory accounts for the result
      */
-    public Result search(CollectionImage collection, Query query, RequestMemory memory, ReadContext context, Deadline deadline) {
-        for (float component : query.vector()) rejectNonFinite(!Float.isFinite(component), "vector");
+    public Result search(
+            CollectionImage collection,
+            Query query,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        for (float component : query.vector()) {
+            rejectNonFinite(!Float.isFinite(component), "vector");
+        }
         requireDimension(collection, query.vector().length);
-        var effective = new Query(query.vector(), query.options().withMetric(collection.info().metric()));
+        var effective =
+                new Query(query.vector(), query.options().withMetric(collection.info().metric()));
         long start = System.nanoTime();
-        List<GroupHits> groupHits = searchAllGroups(collection, timeouts(effective.options()), memory, context, deadline, (node, fence, attempt) ->
-                node.search(fence, collection.id(), effective, memory, attempt));
+        List<GroupHits> groupHits =
+                searchAllGroups(
+                        collection,
+                        timeouts(effective.options()),
+                        memory,
+                        context,
+                        deadline,
+                        (node, fence, attempt) ->
+                                node.search(fence, collection.id(), effective, memory, attempt));
         if (effective.options().k() <= MIRRORED_HITS_MAX) {
-            var withoutFields = new Query(effective.vector(), effective.options().withoutFields()); // no fields, because a mirrored result has no memory budget
-            groups.mirrorSearch(collection.table().groups(), Duration.ofNanos(System.nanoTime() - start), (node, fence, attempt) ->
-                    node.search(fence, collection.id(), withoutFields, RequestMemory.unbounded(), attempt));
+            // No fields, because a mirrored result has no memory budget.
+            var withoutFields = new Query(effective.vector(), effective.options().withoutFields());
+            groups.mirrorSearch(
+                    collection.table().groups(),
+                    Duration.ofNanos(System.nanoTime() - start),
+                    (node, fence, attempt) ->
+                            node.search(
+                                    fence,
+                                    collection.id(),
+                                    withoutFields,
+                                    RequestMemory.unbounded(),
+                                    attempt));
         }
         return merge(groupHits, 1, collection, query.options().k());
     }
@@ -69,16 +98,42 @@ public final class SearchService {
      * @param queries float32 vectors, one per row
      * @param memory accounts for the result
      */
-    public Result batchSearch(CollectionImage collection, Vectors queries, Query.Options options, RequestMemory memory, ReadContext context, Deadline deadline) {
+    public Result batchSearch(
+            CollectionImage collection,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
         if (queries.count() == 0) return new Result(List.of(), false);
         rejectNonFinite(queries.firstNonFiniteRow() >= 0, "vectors");
-        if (queries.encoding() != ElementType.FLOAT32) throw new IllegalArgumentException("queries must be float32");
+        if (queries.encoding() != ElementType.FLOAT32) {
+            throw new IllegalArgumentException("queries must be float32");
+        }
         requireDimension(collection, queries.dimension());
         Query.Options effective = options.withMetric(collection.info().metric());
         // The last attempt may use the request's whole deadline.
-        var timeouts = new AttemptTimeouts(timeouts(options).usual().plus(TIMEOUT_PER_QUERY.multipliedBy(queries.count())), Duration.ofDays(1));
-        List<GroupHits> groupHits = searchAllGroups(collection, timeouts, memory, context, deadline, (node, fence, attempt) ->
-                node.batchSearch(fence, collection.id(), queries, effective, memory, attempt));
+        var timeouts =
+                new AttemptTimeouts(
+                        timeouts(options)
+                                .usual()
+                                .plus(TIMEOUT_PER_QUERY.multipliedBy(queries.count())),
+                        Duration.ofDays(1));
+        List<GroupHits> groupHits =
+                searchAllGroups(
+                        collection,
+                        timeouts,
+                        memory,
+                        context,
+                        deadline,
+                        (node, fence, attempt) ->
+                                node.batchSearch(
+                                        fence,
+                                        collection.id(),
+                                        queries,
+                                        effective,
+                                        memory,
+                                        attempt));
         return merge(groupHits, queries.count(), collection, options.k());
     }
 
@@ -87,32 +142,56 @@ public final class SearchService {
     }
 
     private List<GroupHits> searchAllGroups(
-            CollectionImage collection, AttemptTimeouts timeouts, RequestMemory memory, ReadContext context, Deadline deadline,
+            CollectionImage collection,
+            AttemptTimeouts timeouts,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline,
             GroupCalls.ReadAttempt<GroupHits> attempt) {
-        // Hold the memory, because in-flight searches can outlive an abandoned request and still use its buffers.
-        return groups.allOrThrow(collection.table().groups(), group -> memory.whileRetained(() -> groups.read(group, timeouts, context, deadline, attempt)));
+        // Hold the memory, because in-flight searches can outlive an abandoned request and still
+        // use its buffers.
+        return groups.allOrThrow(
+                collection.table().groups(),
+                group ->
+                        memory.whileRetained(
+                                () -> groups.read(group, timeouts, context, deadline, attempt)));
     }
 
-    private static Result merge(List<GroupHits> groupHits, int queries, CollectionImage collection, int k) {
+    private static Result merge(
+            List<GroupHits> groupHits, int queries, CollectionImage collection, int k) {
         var results = new ArrayList<Hits>(queries);
         for (int query = 0; query < queries; query++) {
             int row = query;
-            results.add(TopK.merge(groupHits.stream().map(hits -> hits.results().get(row)).toList(), collection.info().metric(), k));
+            results.add(
+                    TopK.merge(
+                            groupHits.stream().map(hits -> hits.results().get(row)).toList(),
+                            collection.info().metric(),
+                            k));
         }
         return new Result(results, groupHits.stream().anyMatch(GroupHits::holdsTextIds));
     }
 
     /**
-     * Validates the query's dimension. If the image has no dimension yet, the groups are still searched, because another coordinator may have inserted rows since.
+     * Validates the query's dimension. If the image has no dimension yet, the groups are still
+     * searched, because another coordinator may have inserted rows since.
      *
      * @throws LynseException InvalidArgument if the dimension does not match
      */
     private static void requireDimension(CollectionImage collection, int dimension) {
         if (collection.dimension() == 0 || collection.dimension() == dimension) return;
-        throw new LynseException(LynseError.invalid("vector", "Dimension mismatch: expected " + collection.dimension() + ", got " + dimension));
+        throw new LynseException(
+                LynseError.invalid(
+                        "vector",
+                        "Dimension mismatch: expected "
+                                + collection.dimension()
+                                + ", got "
+                                + dimension));
     }
 
     private static void rejectNonFinite(boolean nonFinite, String field) {
-        if (nonFinite) throw new LynseException(LynseError.invalid(field, field + " has a component that is not finite"));
+        if (nonFinite) {
+            throw new LynseException(
+                    LynseError.invalid(field, field + " has a component that is not finite"));
+        }
     }
 }

@@ -1,12 +1,13 @@
 package io.lynse.coordinator.shardclient;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Calls many nodes in parallel, so that a hung node does not delay the other calls. */
 public final class FanOut {
@@ -19,7 +20,8 @@ public final class FanOut {
      * @param call must enforce its own timeout and must not throw
      * @return the results in the order of the targets
      */
-    public static <K, V extends @Nullable Object> Map<K, V> callAll(Collection<K> targets, Function<K, V> call) {
+    public static <K, V extends @Nullable Object> Map<K, V> callAll(
+            Collection<K> targets, Function<K, V> call) {
         var futures = new LinkedHashMap<K, Future<V>>();
         try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
             for (K each : targets) futures.put(each, callers.submit(() -> call.apply(each)));

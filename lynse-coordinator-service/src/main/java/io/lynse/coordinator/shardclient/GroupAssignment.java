@@ -7,15 +7,19 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.MemberRef;
 import io.lynse.wire.v1.Replica;
+
 import java.util.List;
 
 /**
  * The configuration of a shard group, as the coordinator sends it to the members.
  *
- * @param coordinatorUri the address that a member gives to a client that should have called a coordinator
- * @param owners addresses of the metadata owners, to which a primary proposes changes of its in-sync set
+ * @param coordinatorUri the address that a member gives to a client that should have called a
+ *     coordinator
+ * @param owners addresses of the metadata owners, to which a primary proposes changes of its
+ *     in-sync set
  */
-public record GroupAssignment(ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
+public record GroupAssignment(
+        ClusterImage image, ShardGroupImage group, String coordinatorUri, List<String> owners) {
 
     public GroupAssignment {
         owners = List.copyOf(owners);
@@ -29,9 +33,15 @@ public record GroupAssignment(ClusterImage image, ShardGroupImage group, String 
                 .setMetaEpoch(image.metaEpoch())
                 .setGroupVersion(group.version())
                 .setPrimary(memberRef(group.primary()))
-                .addAllReplicas(group.replicas().stream()
-                        .map(replica -> Replica.newBuilder().setMember(memberRef(replica.member())).setState(replica.state().text()).build())
-                        .toList())
+                .addAllReplicas(
+                        group.replicas().stream()
+                                .map(
+                                        replica ->
+                                                Replica.newBuilder()
+                                                        .setMember(memberRef(replica.member()))
+                                                        .setState(replica.state().text())
+                                                        .build())
+                                .toList())
                 .setCoordinatorUri(coordinatorUri)
                 .addAllOwners(owners)
                 .setAsync(!image.durability().synchronous())
@@ -41,6 +51,9 @@ public record GroupAssignment(ClusterImage image, ShardGroupImage group, String 
 
     private static MemberRef memberRef(MemberImage member) {
         NodeId node = member.nodeId();
-        return MemberRef.newBuilder().setUri(member.uri()).setNodeId(node == null ? "" : node.value()).build();
+        return MemberRef.newBuilder()
+                .setUri(member.uri())
+                .setNodeId(node == null ? "" : node.value())
+                .build();
     }
 }

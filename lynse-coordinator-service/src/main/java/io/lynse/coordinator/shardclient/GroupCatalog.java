@@ -3,15 +3,20 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.index.IndexParameters;
+
 import java.util.List;
 import java.util.Map;
 
 /**
  * The databases and collections on a group's primary.
  *
- * @param indexParameters the configured index parameters of each collection; absent if the node does not report them
+ * @param indexParameters the configured index parameters of each collection; absent if the node
+ *     does not report them
  */
-public record GroupCatalog(List<String> databases, List<CollectionInfo> collections, Map<CollectionId, IndexParameters> indexParameters) {
+public record GroupCatalog(
+        List<String> databases,
+        List<CollectionInfo> collections,
+        Map<CollectionId, IndexParameters> indexParameters) {
     public GroupCatalog {
         databases = List.copyOf(databases);
         collections = List.copyOf(collections);

@@ -4,15 +4,20 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fencing token of a request. A node rejects the request unless it is the group's primary in this epoch.
+ * The fencing token of a request. A node rejects the request unless it is the group's primary in
+ * this epoch.
  *
- * @param lease the lease epoch of a leader's request, or null for other requests; a node that has seen a later one rejects the request
- * @param retrySince for the retry of a write with an unknown outcome, a lower bound of the committed LSN before that attempt; otherwise null
+ * @param lease the lease epoch of a leader's request, or null for other requests; a node that has
+ *     seen a later one rejects the request
+ * @param retrySince for the retry of a write with an unknown outcome, a lower bound of the
+ *     committed LSN before that attempt; otherwise null
  */
-public record GroupFence(ShardGroupId group, Epoch epoch, @Nullable LeaseEpoch lease, @Nullable Lsn retrySince) {
+public record GroupFence(
+        ShardGroupId group, Epoch epoch, @Nullable LeaseEpoch lease, @Nullable Lsn retrySince) {
 
     public GroupFence(ShardGroupId group, Epoch epoch) {
         this(group, epoch, null, null);
@@ -27,7 +32,10 @@ public record GroupFence(ShardGroupId group, Epoch epoch, @Nullable LeaseEpoch l
     }
 
     io.lynse.wire.v1.Fence toMessage() {
-        var builder = io.lynse.wire.v1.Fence.newBuilder().setGroup(group.value()).setPrimaryEpoch(epoch.value());
+        var builder =
+                io.lynse.wire.v1.Fence.newBuilder()
+                        .setGroup(group.value())
+                        .setPrimaryEpoch(epoch.value());
         if (lease != null) builder.setUnderLease(lease.value());
         if (retrySince != null) builder.setRepeatSince(retrySince.value());
         return builder.build();

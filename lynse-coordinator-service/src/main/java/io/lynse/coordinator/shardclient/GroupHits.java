@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.Hits;
+
 import java.util.List;
 
 /**

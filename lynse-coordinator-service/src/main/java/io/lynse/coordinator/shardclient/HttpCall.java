@@ -10,6 +10,9 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,12 +34,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one gRPC call as one HTTP/1.1 request.
  *
- * <p>The whole request is sent before the response is read, so a node that rejects a call early must still consume the body. The call runs on its own thread, and notifies its listener on the caller's executor, as gRPC requires. A deadline or a cancellation ends the call through its {@link Context}.
+ * <p>The whole request is sent before the response is read, so a node that rejects a call early
+ * must still consume the body. The call runs on its own thread, and notifies its listener on the
+ * caller's executor, as gRPC requires. A deadline or a cancellation ends the call through its
+ * {@link Context}.
  */
 final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
@@ -52,13 +57,23 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
     private @Nullable Listener<A> listener;
     private @Nullable Thread callThread;
 
-    HttpCall(MethodDescriptor<Q, A> method, CallOptions options, HttpRequest.Builder request, HttpClient client, ScheduledExecutorService timer) {
+    HttpCall(
+            MethodDescriptor<Q, A> method,
+            CallOptions options,
+            HttpRequest.Builder request,
+            HttpClient client,
+            ScheduledExecutorService timer) {
         this.method = method;
         this.request = request;
         this.client = client;
-        this.executor = Objects.requireNonNull(options.getExecutor(), "the HTTP transport supports only blocking stubs");
+        this.executor =
+                Objects.requireNonNull(
+                        options.getExecutor(), "the HTTP transport supports only blocking stubs");
         this.deadline = options.getDeadline();
-        this.context = deadline == null ? Context.current().withCancellation() : Context.current().withDeadline(deadline, timer);
+        this.context =
+                deadline == null
+                        ? Context.current().withCancellation()
+                        : Context.current().withDeadline(deadline, timer);
     }
 
     private interface Event<A> {
@@ -68,10 +83,18 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
     @Override
     public void start(Listener<A> responseListener, Metadata headers) {
         listener = responseListener;
-        if (deadline != null) request.header(GrpcWeb.TIMEOUT, GrpcWeb.timeout(Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)))));
+        if (deadline != null) {
+            request.header(
+                    GrpcWeb.TIMEOUT,
+                    GrpcWeb.timeout(
+                            Duration.ofNanos(
+                                    Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)))));
+        }
         callThread = Thread.ofVirtual().name("http-call").unstarted(this::run);
         callThread.start();
-        context.addListener(ended -> end(cancellationStatus(ended.cancellationCause()), new Metadata()), Runnable::run);
+        context.addListener(
+                ended -> end(cancellationStatus(ended.cancellationCause()), new Metadata()),
+                Runnable::run);
     }
 
     @Override
@@ -105,15 +128,24 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
     private void run() {
         try {
-            HttpResponse<InputStream> response = client.send(request.POST(BodyPublishers.ofInputStream(() -> body)).build(), BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> response =
+                    client.send(
+                            request.POST(BodyPublishers.ofInputStream(() -> body)).build(),
+                            BodyHandlers.ofInputStream());
             try (InputStream in = response.body()) {
-                if (!response.headers().firstValue("content-type").filter(GrpcWeb.CONTENT_TYPE::equals).isPresent()) {
+                if (!response.headers()
+                        .firstValue("content-type")
+                        .filter(GrpcWeb.CONTENT_TYPE::equals)
+                        .isPresent()) {
                     end(statusOfHttpError(response.statusCode()), new Metadata());
                     return;
                 }
                 StatusException ended = deliverMessages(in).parseStatus();
-                in.transferTo(OutputStream.nullOutputStream()); // read to the end, so that the connection can be reused
-                end(ended.getStatus(), Objects.requireNonNullElseGet(ended.getTrailers(), Metadata::new));
+                // Read to the end, so that the connection can be reused.
+                in.transferTo(OutputStream.nullOutputStream());
+                end(
+                        ended.getStatus(),
+                        Objects.requireNonNullElseGet(ended.getTrailers(), Metadata::new));
             }
         } catch (HttpConnectTimeoutException timeout) {
             var notConnected = new ConnectException("connection timed out");
@@ -130,7 +162,9 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
 
     /** Delivers messages as the listener requests them, and returns the trailers. */
     private Frame deliverMessages(InputStream in) throws IOException, InterruptedException {
-        for (Frame next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX); next != null; next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX)) {
+        for (Frame next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX);
+                next != null;
+                next = Frame.read(in, ShardClients.INBOUND_BYTES_MAX)) {
             if (next.trailers()) return next;
             A message = method.parseResponse(new ByteArrayInputStream(next.bytes()));
             requested.acquire();
@@ -139,17 +173,24 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
         throw new EOFException("the response ended without trailers");
     }
 
-    /** Maps a response that is not gRPC-Web, which comes from a proxy or from a node without this transport. */
+    /**
+     * Maps a response that is not gRPC-Web, which comes from a proxy or from a node without this
+     * transport.
+     */
     private static Status statusOfHttpError(int status) {
         return switch (status) {
             case 401, 403 -> Status.UNAUTHENTICATED;
-            case 404 -> Status.UNIMPLEMENTED.withDescription("the node does not support calls over HTTP");
+            case 404 ->
+                    Status.UNIMPLEMENTED.withDescription(
+                            "the node does not support calls over HTTP");
             default -> Status.UNAVAILABLE.withDescription("HTTP status " + status);
         };
     }
 
     private static Status cancellationStatus(@Nullable Throwable cause) {
-        return cause instanceof TimeoutException ? Status.DEADLINE_EXCEEDED : Status.CANCELLED.withCause(cause);
+        return cause instanceof TimeoutException
+                ? Status.DEADLINE_EXCEEDED
+                : Status.CANCELLED.withCause(cause);
     }
 
     private void end(Status status, Metadata trailers) {

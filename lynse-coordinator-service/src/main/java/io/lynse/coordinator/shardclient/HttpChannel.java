@@ -6,6 +6,9 @@ import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.lynse.http.tls.Tls;
 import io.lynse.wire.GrpcWeb;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,9 +16,11 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import org.jspecify.annotations.Nullable;
 
-/** A channel to a node's {@code Shard} service over its HTTP port ({@link GrpcWeb}). It works with the same stubs as a gRPC channel. */
+/**
+ * A channel to a node's {@code Shard} service over its HTTP port ({@link GrpcWeb}). It works with
+ * the same stubs as a gRPC channel.
+ */
 final class HttpChannel extends Channel {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -24,16 +29,21 @@ final class HttpChannel extends Channel {
     private final Resources resources;
 
     /** The resources that all HTTP channels share. */
-    record Resources(HttpClient client, ScheduledExecutorService timer, @Nullable String apiKey) implements AutoCloseable {
+    record Resources(HttpClient client, ScheduledExecutorService timer, @Nullable String apiKey)
+            implements AutoCloseable {
 
         static Resources create(@Nullable String apiKey, Tls tls) {
-            var client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_TIMEOUT)
-                    .sslContext(tls.context())
-                    .executor(Executors.newVirtualThreadPerTaskExecutor()) // request bodies block on this executor
-                    .build();
-            var timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("http-deadlines").factory());
+            var client =
+                    HttpClient.newBuilder()
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .connectTimeout(CONNECT_TIMEOUT)
+                            .sslContext(tls.context())
+                            // Request bodies block on this executor.
+                            .executor(Executors.newVirtualThreadPerTaskExecutor())
+                            .build();
+            var timer =
+                    new ScheduledThreadPoolExecutor(
+                            1, Thread.ofPlatform().daemon().name("http-deadlines").factory());
             timer.setRemoveOnCancelPolicy(true); // most calls end long before their deadline
             return new Resources(client, timer, apiKey);
         }
@@ -52,8 +62,17 @@ final class HttpChannel extends Channel {
 
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        var request = HttpRequest.newBuilder(URI.create(node.uri() + GrpcWeb.PATH + "/" + method.getFullMethodName())).header("Content-Type", GrpcWeb.CONTENT_TYPE);
-        if (resources.apiKey() != null) request.header("Authorization", "Bearer " + resources.apiKey());
+        var request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        node.uri()
+                                                + GrpcWeb.PATH
+                                                + "/"
+                                                + method.getFullMethodName()))
+                        .header("Content-Type", GrpcWeb.CONTENT_TYPE);
+        if (resources.apiKey() != null) {
+            request.header("Authorization", "Bearer " + resources.apiKey());
+        }
         return new HttpCall<>(method, options, request, resources.client(), resources.timer());
     }
 

@@ -3,6 +3,7 @@ package io.lynse.coordinator.shardclient;
 import io.grpc.Context;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,7 +11,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Tracks in-flight calls, so that they can be cancelled when no response will come. A hung process keeps its connections open, so its calls would not fail by themselves. Thread-safe. */
+/**
+ * Tracks in-flight calls, so that they can be cancelled when no response will come. A hung process
+ * keeps its connections open, so its calls would not fail by themselves. Thread-safe.
+ */
 public final class InFlightCalls {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -37,16 +41,25 @@ public final class InFlightCalls {
     public record Call(GroupFence fence, String uri, Transport transport, boolean replaceable) {}
 
     /**
-     * Runs the work in a cancellable context. If it is cancelled, its calls fail as if the connection had broken.
+     * Runs the work in a cancellable context. If it is cancelled, its calls fail as if the
+     * connection had broken.
      *
-     * @param shouldCancel checked once after the call is registered, so that a {@link #cancelIf} just before registration is not missed
+     * @param shouldCancel checked once after the call is registered, so that a {@link #cancelIf}
+     *     just before registration is not missed
      */
     public <T> T run(Call call, Predicate<Call> shouldCancel, Supplier<T> work) {
         var entry = new InFlight(call);
         Context previous = entry.context.attach();
         inFlight.add(entry);
         try {
-            if (shouldCancel.test(call)) throw new LynseException(new LynseError.Unavailable(call.uri() + " was not called, because it is unresponsive or no longer the right target", RETRY_AFTER));
+            if (shouldCancel.test(call)) {
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                call.uri()
+                                        + " was not called, because it is unresponsive or no longer"
+                                        + " the right target",
+                                RETRY_AFTER));
+            }
             return work.get();
         } finally {
             inFlight.remove(entry);
@@ -57,7 +70,10 @@ public final class InFlightCalls {
     /** Returns the addresses of the nodes that have a call in flight for at least this long. */
     public Set<String> nodesWithCallsOlderThan(Duration time) {
         long since = System.nanoTime() - time.toNanos();
-        return inFlight.stream().filter(entry -> entry.startNanos - since <= 0).map(entry -> entry.call.uri()).collect(Collectors.toSet());
+        return inFlight.stream()
+                .filter(entry -> entry.startNanos - since <= 0)
+                .map(entry -> entry.call.uri())
+                .collect(Collectors.toSet());
     }
 
     /** Cancels the calls that match. */

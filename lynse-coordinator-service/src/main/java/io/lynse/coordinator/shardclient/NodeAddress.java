@@ -1,9 +1,11 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.cluster.GrpcPort;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URI;
 import java.net.URISyntaxException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a shard node. The gRPC port is derived from the HTTP port by {@link GrpcPort}.
@@ -33,19 +35,35 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
         }
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
         if (!secure && !"http".equalsIgnoreCase(uri.getScheme())) throw invalid(text, null);
-        if (uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null || uri.getFragment() != null) throw invalid(text, null);
-        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) throw invalid(text, "a path is not allowed");
-        if (uri.getPort() < 1 || uri.getPort() > 65_535) throw invalid(text, "the port is missing or out of range");
+        if (uri.getHost() == null
+                || uri.getUserInfo() != null
+                || uri.getQuery() != null
+                || uri.getFragment() != null) {
+            throw invalid(text, null);
+        }
+        if (uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/")) {
+            throw invalid(text, "a path is not allowed");
+        }
+        if (uri.getPort() < 1 || uri.getPort() > 65_535) {
+            throw invalid(text, "the port is missing or out of range");
+        }
         return new NodeAddress(uri.getHost(), uri.getPort(), secure);
     }
 
-    /** Returns the node for a gRPC address HOST:PORT. If two HTTP ports map to that gRPC port, the lower one is used. */
+    /**
+     * Returns the node for a gRPC address HOST:PORT. If two HTTP ports map to that gRPC port, the
+     * lower one is used.
+     */
     public static NodeAddress ofGrpc(String address, boolean secure) {
         int colon = address.lastIndexOf(':');
         try {
-            return new NodeAddress(address.substring(0, colon), GrpcPort.httpPort(Integer.parseInt(address.substring(colon + 1))), secure);
+            return new NodeAddress(
+                    address.substring(0, colon),
+                    GrpcPort.httpPort(Integer.parseInt(address.substring(colon + 1))),
+                    secure);
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
-            throw new IllegalArgumentException("'" + address + "' is not a valid gRPC address of a node", malformed);
+            throw new IllegalArgumentException(
+                    "'" + address + "' is not a valid gRPC address of a node", malformed);
         }
     }
 
@@ -69,6 +87,12 @@ public record NodeAddress(String host, int httpPort, boolean secure) {
     }
 
     private static IllegalArgumentException invalid(String text, @Nullable String reason) {
-        return new IllegalArgumentException("'" + text + "' is not a valid node address (" + EXPECTED + (reason == null ? "" : ": " + reason) + ")");
+        return new IllegalArgumentException(
+                "'"
+                        + text
+                        + "' is not a valid node address ("
+                        + EXPECTED
+                        + (reason == null ? "" : ": " + reason)
+                        + ")");
     }
 }

@@ -7,10 +7,12 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.Unreached;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The status that a node reports to a probe.
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param largestStamp the clock value of its largest stored order stamp
  * @param largestCollectionId its highest collection id, or 0 if it has no collections
  * @param integrity the integrity of its data
- * @param sinceLastPrimaryContact the time since it last received a message from its primary, or began to expect one; zero on a primary
+ * @param sinceLastPrimaryContact the time since it last received a message from its primary, or
+ *     began to expect one; zero on a primary
  * @param primaryRefusedConnection whether the primary's host has refused a connection since then
  * @param draining whether it is shutting down
  * @param diskStall how long its current log I/O has been blocked
@@ -31,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param problem why it cannot be the primary, for operators; empty if there is no problem
  * @param rebuild the progress of its rebuild, or null if none is running
  * @param checksums its checksum comparison, or null if it is not a primary
- * @param unreachableMembers the members of its group that it cannot reach, by address, with the reason
+ * @param unreachableMembers the members of its group that it cannot reach, by address, with the
+ *     reason
  * @param staleCalls the number of calls with an old epoch that it has rejected since it started
- * @param lastEpoch the epoch of its last log entry; none if the log is empty or the node's version does not report it
- * @param unverified whether, since it started, it has neither been the primary nor caught up with one
+ * @param lastEpoch the epoch of its last log entry; none if the log is empty or the node's version
+ *     does not report it
+ * @param unverified whether, since it started, it has neither been the primary nor caught up with
+ *     one
  */
 public record NodeReport(
         NodeId nodeId,
@@ -90,7 +96,12 @@ public record NodeReport(
                 reply.getTrouble(),
                 reply.hasFiles() ? RebuildProgress.of(reply.getFiles()) : null,
                 reply.hasCompared() ? ChecksumStatus.of(reply.getCompared()) : null,
-                reply.getUnreachedList().stream().collect(Collectors.toMap(Unreached::getUri, Unreached::getReason, (_, later) -> later)),
+                reply.getUnreachedList().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        Unreached::getUri,
+                                        Unreached::getReason,
+                                        (_, later) -> later)),
                 reply.getStaleCalls(),
                 new Epoch(reply.getLastEpoch()),
                 reply.getUnverified());

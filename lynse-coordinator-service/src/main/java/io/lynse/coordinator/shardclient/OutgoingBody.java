@@ -1,15 +1,20 @@
 package io.lynse.coordinator.shardclient;
 
 import io.lynse.wire.GrpcWeb.Frame;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
-/** A streaming request body with backpressure: the writer must wait while a message is unread. One thread writes and another reads. */
+/**
+ * A streaming request body with backpressure: the writer must wait while a message is unread. One
+ * thread writes and another reads.
+ */
 final class OutgoingBody extends InputStream {
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -32,10 +37,11 @@ final class OutgoingBody extends InputStream {
 
     void add(byte[] message) {
         Frame frame = Frame.message(message);
-        change(() -> {
-            queued.add(frame.head());
-            queued.add(frame.bytes());
-        });
+        change(
+                () -> {
+                    queued.add(frame.head());
+                    queued.add(frame.bytes());
+                });
     }
 
     boolean isReady() {
@@ -51,7 +57,10 @@ final class OutgoingBody extends InputStream {
         change(() -> complete = true);
     }
 
-    /** Makes all further reads fail, so that the receiver cannot mistake a partial body for a complete one. */
+    /**
+     * Makes all further reads fail, so that the receiver cannot mistake a partial body for a
+     * complete one.
+     */
     void abort(String reason) {
         change(() -> abortReason = reason);
     }
@@ -91,7 +100,9 @@ final class OutgoingBody extends InputStream {
         byte[] next;
         lock.lock();
         try {
-            while (queued.isEmpty() && !complete && abortReason == null) changed.awaitUninterruptibly();
+            while (queued.isEmpty() && !complete && abortReason == null) {
+                changed.awaitUninterruptibly();
+            }
             if (abortReason != null) throw new IOException(abortReason);
             next = queued.poll();
             if (next == null || !queued.isEmpty()) return next;

@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
@@ -20,13 +21,19 @@ import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
-import java.util.Locale;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An encoded entry for a group's log. Every retry sends the same bytes, including the write id. Vectors and fields are referenced, not copied. */
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * An encoded entry for a group's log. Every retry sends the same bytes, including the write id.
+ * Vectors and fields are referenced, not copied.
+ */
 public final class OutgoingEntry {
 
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -78,12 +85,20 @@ public final class OutgoingEntry {
      * @param rows positions in the batch, ascending
      * @param stampClock the clock value of the whole request, which is the same in every group
      */
-    public static OutgoingEntry writeRows(CollectionId collection, RowBatch batch, int[] rows, long stampClock, RequestId request) {
-        return new OutgoingEntry(EntryType.WRITE_ROWS, Wire.rowsEntry(collection, batch, rows, stampClock, request));
+    public static OutgoingEntry writeRows(
+            CollectionId collection,
+            RowBatch batch,
+            int[] rows,
+            long stampClock,
+            RequestId request) {
+        return new OutgoingEntry(
+                EntryType.WRITE_ROWS, Wire.rowsEntry(collection, batch, rows, stampClock, request));
     }
 
-    public static OutgoingEntry markRows(CollectionId collection, Ids ids, boolean deleted, RequestId request) {
-        return new OutgoingEntry(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request));
+    public static OutgoingEntry markRows(
+            CollectionId collection, Ids ids, boolean deleted, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request));
     }
 
     /**
@@ -101,59 +116,91 @@ public final class OutgoingEntry {
      * @param writeId 16 bytes; a retry returns the row count of the first attempt
      */
     public static OutgoingEntry compact(CollectionId collection, byte[] writeId) {
-        var compact = Compact.newBuilder().setCollectionId(collection.value()).setWriteId(ByteString.copyFrom(writeId));
+        var compact =
+                Compact.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setWriteId(ByteString.copyFrom(writeId));
         return new OutgoingEntry(EntryType.COMPACT, compact.build());
     }
 
     public static OutgoingEntry createDatabase(String database) {
-        return new OutgoingEntry(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(database).build());
+        return new OutgoingEntry(
+                EntryType.CREATE_DATABASE,
+                CreateDatabase.newBuilder().setDatabase(database).build());
     }
 
     /**
      * Creates an entry that drops a database.
      *
-     * @param idLimit only collections with a lower id are dropped, so a delayed entry cannot affect newer ones
+     * @param idLimit only collections with a lower id are dropped, so a delayed entry cannot affect
+     *     newer ones
      */
     public static OutgoingEntry dropDatabase(String database, long idLimit) {
-        return new OutgoingEntry(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(database).setCollectionsBelow(idLimit).build());
+        return new OutgoingEntry(
+                EntryType.DROP_DATABASE,
+                DropDatabase.newBuilder()
+                        .setDatabase(database)
+                        .setCollectionsBelow(idLimit)
+                        .build());
     }
 
     /** Creates an entry that creates the collection with its current settings. */
     public static OutgoingEntry create(CollectionImage collection) {
-        var out = CreateCollection.newBuilder()
-                .setCollectionId(collection.id().value())
-                .setDatabase(collection.name().database())
-                .setCollection(collection.name().collection())
-                .setDimension(collection.dimension())
-                .setElementType(Wire.elementType(collection.elementType()));
+        var out =
+                CreateCollection.newBuilder()
+                        .setCollectionId(collection.id().value())
+                        .setDatabase(collection.name().database())
+                        .setCollection(collection.name().collection())
+                        .setDimension(collection.dimension())
+                        .setElementType(Wire.elementType(collection.elementType()));
         String description = collection.description();
         if (description != null) out.setDescription(description);
         IndexMode mode = collection.indexMode();
-        if (mode != null) out.setIndexMode(mode.text()).setIndexParameters(IndexWire.message(indexParameters(collection, mode)));
+        if (mode != null) {
+            out.setIndexMode(mode.text())
+                    .setIndexParameters(IndexWire.message(indexParameters(collection, mode)));
+        }
         return new OutgoingEntry(EntryType.CREATE_COLLECTION, out.build());
     }
 
     public static OutgoingEntry drop(CollectionId collection) {
-        return new OutgoingEntry(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(collection.value()).build());
+        return new OutgoingEntry(
+                EntryType.DROP_COLLECTION,
+                DropCollection.newBuilder().setCollectionId(collection.value()).build());
     }
 
     public static OutgoingEntry setDescription(CollectionId collection, String description) {
         return new OutgoingEntry(
                 EntryType.UPDATE_COLLECTION,
-                UpdateCollection.newBuilder().setCollectionId(collection.value()).setDescription(description).build());
+                UpdateCollection.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setDescription(description)
+                        .build());
     }
 
-    /** Creates an entry that sets or removes the index as in the image. It applies even to an empty group, because the coordinator has checked that the collection has rows. */
+    /**
+     * Creates an entry that sets or removes the index as in the image. It applies even to an empty
+     * group, because the coordinator has checked that the collection has rows.
+     */
     public static OutgoingEntry setIndex(CollectionImage collection) {
         var setting = IndexSetting.newBuilder().setEvenIfEmpty(true);
         IndexMode mode = collection.indexMode();
-        if (mode != null) setting.setMode(mode.text()).setParameters(IndexWire.message(indexParameters(collection, mode)));
+        if (mode != null) {
+            setting.setMode(mode.text())
+                    .setParameters(IndexWire.message(indexParameters(collection, mode)));
+        }
         return new OutgoingEntry(
                 EntryType.UPDATE_COLLECTION,
-                UpdateCollection.newBuilder().setCollectionId(collection.id().value()).setIndex(setting).build());
+                UpdateCollection.newBuilder()
+                        .setCollectionId(collection.id().value())
+                        .setIndex(setting)
+                        .build());
     }
 
-    /** Parses the collection's index parameters. The image stores them as JSON that has already been validated. */
+    /**
+     * Parses the collection's index parameters. The image stores them as JSON that has already been
+     * validated.
+     */
     public static IndexParameters indexParameters(CollectionImage collection, IndexMode mode) {
         String json = collection.indexParameters();
         return IndexParameters.of(mode, json.isEmpty() ? Map.of() : JSON.readValue(json, OBJECT));

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -32,15 +33,21 @@ import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 import io.lynse.wire.v1.WatchEvent;
 import io.lynse.wire.v1.WatchRequest;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** A client for the metadata owner service of one node. Calls block until a response or the deadline. They throw {@link LynseException} with the node's error, or with a transport failure as translated by {@link CallErrors}. */
+/**
+ * A client for the metadata owner service of one node. Calls block until a response or the
+ * deadline. They throw {@link LynseException} with the node's error, or with a transport failure as
+ * translated by {@link CallErrors}.
+ */
 public final class OwnerClient {
 
     /**
@@ -103,16 +110,25 @@ public final class OwnerClient {
     }
 
     public OwnerState describe(Deadline deadline) {
-        return call(CallErrors.Kind.READ, () -> state(stubWith(deadline).describe(DescribeOwnerRequest.getDefaultInstance())));
+        return call(
+                CallErrors.Kind.READ,
+                () ->
+                        state(
+                                stubWith(deadline)
+                                        .describe(DescribeOwnerRequest.getDefaultInstance())));
     }
 
     /**
      * Proposes a command.
      *
-     * @throws LynseException the rejection; OutcomeUnknown if the command may have been committed or may still be
+     * @throws LynseException the rejection; OutcomeUnknown if the command may have been committed
+     *     or may still be
      */
     public ProposalResult propose(ProposalId id, Command command, Deadline deadline) {
-        return propose(id, OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build(), deadline);
+        return propose(
+                id,
+                OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build(),
+                deadline);
     }
 
     /** Proposes the initial image. Has no effect if the Raft group already has one. */
@@ -121,21 +137,34 @@ public final class OwnerClient {
     }
 
     private ProposalResult propose(ProposalId id, OwnerEntry entry, Deadline deadline) {
-        var request = ProposeRequest.newBuilder().setProposerId(ByteString.copyFrom(id.proposer())).setProposalId(id.number()).setEntry(entry).build();
-        return call(CallErrors.Kind.WRITE, () -> {
-            ProposeReply reply = stubWith(deadline).propose(request);
-            if (reply.hasRefused()) throw new LynseException(ErrorWire.error(reply.getRefused()));
-            return new ProposalResult(reply.getPosition(), ChangeWire.records(reply.getAccepted()));
-        });
+        var request =
+                ProposeRequest.newBuilder()
+                        .setProposerId(ByteString.copyFrom(id.proposer()))
+                        .setProposalId(id.number())
+                        .setEntry(entry)
+                        .build();
+        return call(
+                CallErrors.Kind.WRITE,
+                () -> {
+                    ProposeReply reply = stubWith(deadline).propose(request);
+                    if (reply.hasRefused()) {
+                        throw new LynseException(ErrorWire.error(reply.getRefused()));
+                    }
+                    return new ProposalResult(
+                            reply.getPosition(), ChangeWire.records(reply.getAccepted()));
+                });
     }
 
     /** Reads the image, confirmed by a quorum. */
     public ReadResult read(Deadline deadline) {
-        return call(CallErrors.Kind.READ, () -> toReadResult(stubWith(deadline).read(ReadImageRequest.getDefaultInstance())));
+        return call(
+                CallErrors.Kind.READ,
+                () -> toReadResult(stubWith(deadline).read(ReadImageRequest.getDefaultInstance())));
     }
 
     private static ReadResult toReadResult(ReadImageReply reply) {
-        return new ReadResult(reply.getPosition(), reply.hasImage() ? ImageWire.image(reply.getImage()) : null);
+        return new ReadResult(
+                reply.getPosition(), reply.hasImage() ? ImageWire.image(reply.getImage()) : null);
     }
 
     /**
@@ -143,45 +172,71 @@ public final class OwnerClient {
      *
      * @param idleTimeout the idle timeout; an owner sends a heartbeat once per second
      */
-    public void watch(String clusterId, long after, Deadline deadline, Duration idleTimeout, Consumer<Update> listener) {
-        call(CallErrors.Kind.READ, () -> {
-            BlockingClientCall<?, WatchEvent> events = stubWith(deadline).watch(WatchRequest.newBuilder().setClusterId(clusterId).setAfter(after).build());
-            try {
-                long position = after;
-                for (WatchEvent event = next(events, idleTimeout); event != null; event = next(events, idleTimeout)) {
-                    listener.accept(toUpdate(position, event));
-                    position = event.getPosition();
-                }
-            } finally {
-                events.cancel("watch ended", null);
-            }
-            return true;
-        });
+    public void watch(
+            String clusterId,
+            long after,
+            Deadline deadline,
+            Duration idleTimeout,
+            Consumer<Update> listener) {
+        call(
+                CallErrors.Kind.READ,
+                () -> {
+                    BlockingClientCall<?, WatchEvent> events =
+                            stubWith(deadline)
+                                    .watch(
+                                            WatchRequest.newBuilder()
+                                                    .setClusterId(clusterId)
+                                                    .setAfter(after)
+                                                    .build());
+                    try {
+                        long position = after;
+                        for (WatchEvent event = next(events, idleTimeout);
+                                event != null;
+                                event = next(events, idleTimeout)) {
+                            listener.accept(toUpdate(position, event));
+                            position = event.getPosition();
+                        }
+                    } finally {
+                        events.cancel("watch ended", null);
+                    }
+                    return true;
+                });
     }
 
-    private static @Nullable WatchEvent next(BlockingClientCall<?, WatchEvent> events, Duration idleTimeout)
+    private static @Nullable WatchEvent next(
+            BlockingClientCall<?, WatchEvent> events, Duration idleTimeout)
             throws InterruptedException, StatusException {
         try {
             return events.read(idleTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException timeout) {
-            throw Status.UNAVAILABLE.withDescription("no heartbeat for " + idleTimeout.toMillis() + " ms").asException();
+            throw Status.UNAVAILABLE
+                    .withDescription("no heartbeat for " + idleTimeout.toMillis() + " ms")
+                    .asException();
         }
     }
 
     private static Update toUpdate(long after, WatchEvent event) {
         return switch (event.getWhatCase()) {
-            case IMAGE -> new Update.FullImage(event.getPosition(), ImageWire.image(event.getImage()));
-            case CHANGES, WHAT_NOT_SET -> new Update.Changes(after, event.getPosition(), ChangeWire.records(event.getChanges()));
+            case IMAGE ->
+                    new Update.FullImage(event.getPosition(), ImageWire.image(event.getImage()));
+            case CHANGES, WHAT_NOT_SET ->
+                    new Update.Changes(
+                            after, event.getPosition(), ChangeWire.records(event.getChanges()));
         };
     }
 
     /**
      * Makes the node join a Raft group.
      *
-     * @param owners the initial membership of a new group; empty if the group exists and will add this node
+     * @param owners the initial membership of a new group; empty if the group exists and will add
+     *     this node
      */
     public OwnerState join(UUID group, List<OwnerState.Owner> owners, Deadline deadline) {
-        var request = JoinOwnersRequest.newBuilder().setGroupId(group.toString()).addAllOwners(owners.stream().map(OwnerClient::message).toList()).build();
+        var request =
+                JoinOwnersRequest.newBuilder()
+                        .setGroupId(group.toString())
+                        .addAllOwners(owners.stream().map(OwnerClient::message).toList())
+                        .build();
         return call(CallErrors.Kind.WRITE, () -> state(stubWith(deadline).join(request)));
     }
 
@@ -192,17 +247,25 @@ public final class OwnerClient {
      * @param lease the lease epoch of the decision
      * @throws LynseException Conflict if the current owners differ, or the lease epoch has changed
      */
-    public OwnerState change(List<OwnerState.Owner> expected, List<OwnerState.Owner> owners, LeaseEpoch lease, Deadline deadline) {
-        var request = ChangeOwnersRequest.newBuilder()
-                .addAllExpected(expected.stream().map(OwnerClient::message).toList())
-                .addAllOwners(owners.stream().map(OwnerClient::message).toList())
-                .setUnderLease(lease.value())
-                .build();
+    public OwnerState change(
+            List<OwnerState.Owner> expected,
+            List<OwnerState.Owner> owners,
+            LeaseEpoch lease,
+            Deadline deadline) {
+        var request =
+                ChangeOwnersRequest.newBuilder()
+                        .addAllExpected(expected.stream().map(OwnerClient::message).toList())
+                        .addAllOwners(owners.stream().map(OwnerClient::message).toList())
+                        .setUnderLease(lease.value())
+                        .build();
         return call(CallErrors.Kind.WRITE, () -> state(stubWith(deadline).changeOwners(request)));
     }
 
     private static Owner message(OwnerState.Owner owner) {
-        return Owner.newBuilder().setNodeId(owner.node().value()).setAddress(owner.address()).build();
+        return Owner.newBuilder()
+                .setNodeId(owner.node().value())
+                .setAddress(owner.address())
+                .build();
     }
 
     private static OwnerState state(OwnerReport report) {
@@ -211,7 +274,12 @@ public final class OwnerClient {
                 report.getGroupId().isEmpty() ? null : UUID.fromString(report.getGroupId()),
                 report.getClusterId().isEmpty() ? null : report.getClusterId(),
                 RaftRole.parse(report.getRole()),
-                report.getOwnersList().stream().map(owner -> new OwnerState.Owner(new NodeId(owner.getNodeId()), owner.getAddress())).toList(),
+                report.getOwnersList().stream()
+                        .map(
+                                owner ->
+                                        new OwnerState.Owner(
+                                                new NodeId(owner.getNodeId()), owner.getAddress()))
+                        .toList(),
                 report.hasLeader() ? new NodeId(report.getLeader().getNodeId()) : null,
                 report.getApplied(),
                 report.getMetaEpoch(),
@@ -232,14 +300,21 @@ public final class OwnerClient {
         try {
             return call.get();
         } catch (StatusException | StatusRuntimeException failed) {
-            // Without this reset, gRPC could take up to two minutes to reconnect to a node that is back.
-            if (Status.fromThrowable(failed).getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
+            // Without this reset, gRPC could take up to two minutes to reconnect to a node that is
+            // back.
+            if (Status.fromThrowable(failed).getCode() == Status.Code.UNAVAILABLE) {
+                channel.resetConnectBackoff();
+            }
             throw CallErrors.of(node, kind, failed);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is shutting down"), stopped);
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown("this coordinator is shutting down"), stopped);
         } catch (IllegalArgumentException malformed) {
-            throw new LynseException(new LynseError.Internal(node + " sent invalid metadata: " + malformed.getMessage()), malformed);
+            throw new LynseException(
+                    new LynseError.Internal(
+                            node + " sent invalid metadata: " + malformed.getMessage()),
+                    malformed);
         }
     }
 }

@@ -7,7 +7,10 @@ public sealed interface ProbeOutcome {
 
     record Responded(NodeReport report) implements ProbeOutcome {}
 
-    /** The node responded, but rejected the probe because of its API key, protocol version or TLS settings. */
+    /**
+     * The node responded, but rejected the probe because of its API key, protocol version or TLS
+     * settings.
+     */
     record Rejected(NodeState state, String reason) implements ProbeOutcome {}
 
     record NoResponse(String reason, Contact contact) implements ProbeOutcome {}

@@ -7,7 +7,9 @@ import io.lynse.model.cluster.ShardGroupId;
 public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmation) {
 
     public enum Confirmation {
-        /** The primary serves the read, or an in-sync replica does with the primary's confirmation. */
+        /**
+         * The primary serves the read, or an in-sync replica does with the primary's confirmation.
+         */
         PRIMARY,
         /** The primary serves the read after all in-sync members have confirmed its epoch. */
         ALL,
@@ -19,11 +21,12 @@ public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmati
         return io.lynse.wire.v1.ReadFence.newBuilder()
                 .setGroup(group.value())
                 .setPrimaryEpoch(epoch.value())
-                .setConsistency(switch (confirmation) {
-                    case PRIMARY -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
-                    case ALL -> io.lynse.wire.v1.ReadFence.Consistency.STRONG;
-                    case NONE -> io.lynse.wire.v1.ReadFence.Consistency.UNCONFIRMED;
-                })
+                .setConsistency(
+                        switch (confirmation) {
+                            case PRIMARY -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
+                            case ALL -> io.lynse.wire.v1.ReadFence.Consistency.STRONG;
+                            case NONE -> io.lynse.wire.v1.ReadFence.Consistency.UNCONFIRMED;
+                        })
                 .build();
     }
 }

@@ -10,6 +10,10 @@ package io.lynse.coordinator.shardclient;
 public record RebuildProgress(String phase, long bytesDone, long bytesTotal, String problem) {
 
     static RebuildProgress of(io.lynse.wire.v1.FilesTaken message) {
-        return new RebuildProgress(message.getPhase(), message.getBytesDone(), message.getBytesTotal(), message.getTrouble());
+        return new RebuildProgress(
+                message.getPhase(),
+                message.getBytesDone(),
+                message.getBytesTotal(),
+                message.getTrouble());
     }
 }

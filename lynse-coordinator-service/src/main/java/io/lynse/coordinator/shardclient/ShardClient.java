@@ -1,6 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -47,34 +48,48 @@ import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober selects the transport through {@link #updateTransport}. Every call blocks until it gets a response or its deadline passes, so callers run on virtual threads.
+ * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober
+ * selects the transport through {@link #updateTransport}. Every call blocks until it gets a
+ * response or its deadline passes, so callers run on virtual threads.
  *
- * <p>Failures are thrown as {@link LynseException}, with either the node's error or the transport failure as classified by {@link CallErrors}.
+ * <p>Failures are thrown as {@link LynseException}, with either the node's error or the transport
+ * failure as classified by {@link CallErrors}.
  */
 public final class ShardClient implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ShardClient.class);
 
-    /** Format version of the entries that this coordinator writes. The meaning of an entry type never changes within a version. */
+    /**
+     * Format version of the entries that this coordinator writes. The meaning of an entry type
+     * never changes within a version.
+     */
     private static final int ENTRY_VERSION = 1;
 
-    /** Estimated fixed heap overhead per query, for the reply message, the decoded record and the merged result. */
+    /**
+     * Estimated fixed heap overhead per query, for the reply message, the decoded record and the
+     * merged result.
+     */
     private static final long QUERY_BYTES = 512;
 
     /** Number of copies of the hits that are on the heap during a search. */
     private static final long HIT_COPIES = 3;
 
-    /** Estimated heap overhead per row read, excluding vector and fields: its id, its order stamp and its position in the merged result. */
+    /**
+     * Estimated heap overhead per row read, excluding vector and fields: its id, its order stamp
+     * and its position in the merged result.
+     */
     private static final long READ_ROW_BYTES = 256;
 
     private final NodeAddress address;
@@ -98,50 +113,83 @@ public final class ShardClient implements AutoCloseable {
      * Appends one entry and waits until it is applied.
      *
      * @return the number of rows removed if the entry is a compaction, otherwise 0
-     * @throws LynseException if the entry was not appended, or with OutcomeUnknown if it may have been
+     * @throws LynseException if the entry was not appended, or with OutcomeUnknown if it may have
+     *     been
      */
     public EntryOutcome<Long> append(GroupFence fence, OutgoingEntry entry, Deadline deadline) {
         return write(fence, entry, deadline, reply -> reply.getCompacted().getRemoved());
     }
 
     /**
-     * Appends a claim of an idempotency key, like {@link #append}. The claim may be rejected with KeyReused.
+     * Appends a claim of an idempotency key, like {@link #append}. The claim may be rejected with
+     * KeyReused.
      *
      * @return the ids that this claim, or an earlier identical one, reserved for the key, if any
      */
-    public EntryOutcome<Optional<Ids.Range>> claim(GroupFence fence, OutgoingEntry entry, Deadline deadline) {
-        return write(fence, entry, deadline, reply -> reply.getClaimed().hasIds()
-                ? Optional.of(decode(reply.getClaimed().getIds(), Wire::range))
-                : Optional.empty());
+    public EntryOutcome<Optional<Ids.Range>> claim(
+            GroupFence fence, OutgoingEntry entry, Deadline deadline) {
+        return write(
+                fence,
+                entry,
+                deadline,
+                reply ->
+                        reply.getClaimed().hasIds()
+                                ? Optional.of(decode(reply.getClaimed().getIds(), Wire::range))
+                                : Optional.empty());
     }
 
-    private <T> EntryOutcome<T> write(GroupFence fence, OutgoingEntry entry, Deadline deadline, Function<WriteReply, T> result) {
-        WriteReply reply = call(CallErrors.Kind.WRITE, () -> {
-            BlockingClientCall<WriteChunk, WriteReply> call = stubWithDeadline(deadline).write();
-            var header = WriteHeader.newBuilder()
-                    .setFence(fence.toMessage())
-                    .setEntryType(entry.type().getNumber())
-                    .setEntryVersion(ENTRY_VERSION)
-                    .setEntryBytes(entry.bytes());
-            boolean open = call.write(WriteChunk.newBuilder().setHeader(header).build());
-            if (open) ChunkedUpload.send(entry.message(), call, chunk -> WriteChunk.newBuilder().setData(chunk).build());
-            return call.read();
-        });
-        return reply.hasRefused() ? new EntryOutcome.Rejected<>(ErrorWire.error(reply.getRefused())) : new EntryOutcome.Done<>(result.apply(reply));
+    private <T> EntryOutcome<T> write(
+            GroupFence fence,
+            OutgoingEntry entry,
+            Deadline deadline,
+            Function<WriteReply, T> result) {
+        WriteReply reply =
+                call(
+                        CallErrors.Kind.WRITE,
+                        () -> {
+                            BlockingClientCall<WriteChunk, WriteReply> call =
+                                    stubWithDeadline(deadline).write();
+                            var header =
+                                    WriteHeader.newBuilder()
+                                            .setFence(fence.toMessage())
+                                            .setEntryType(entry.type().getNumber())
+                                            .setEntryVersion(ENTRY_VERSION)
+                                            .setEntryBytes(entry.bytes());
+                            boolean open =
+                                    call.write(WriteChunk.newBuilder().setHeader(header).build());
+                            if (open) {
+                                ChunkedUpload.send(
+                                        entry.message(),
+                                        call,
+                                        chunk -> WriteChunk.newBuilder().setData(chunk).build());
+                            }
+                            return call.read();
+                        });
+        return reply.hasRefused()
+                ? new EntryOutcome.Rejected<>(ErrorWire.error(reply.getRefused()))
+                : new EntryOutcome.Done<>(result.apply(reply));
     }
 
     /**
      * Runs one query on the node.
      *
-     * @param memory charged for the response after it arrives; until then, the message size limit bounds the response
+     * @param memory charged for the response after it arrives; until then, the message size limit
+     *     bounds the response
      */
-    public GroupHits search(ReadFence fence, CollectionId collection, Query query, RequestMemory memory, Deadline deadline) {
-        var request = SearchRequest.newBuilder()
-                .setFence(fence.toMessage())
-                .setOptions(Wire.options(collection, query.options()))
-                .setVector(Wire.vector(query.vector()))
-                .build();
-        SearchReply reply = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).search(request));
+    public GroupHits search(
+            ReadFence fence,
+            CollectionId collection,
+            Query query,
+            RequestMemory memory,
+            Deadline deadline) {
+        var request =
+                SearchRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setOptions(Wire.options(collection, query.options()))
+                        .setVector(Wire.vector(query.vector()))
+                        .build();
+        SearchReply reply =
+                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).search(request));
         memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
         Hits hits = decode(reply.getHits(), Wire::hits);
         return new GroupHits(List.of(hits), reply.getHoldsTextIds());
@@ -154,22 +202,42 @@ public final class ShardClient implements AutoCloseable {
      * @param memory charged for the response
      */
     public GroupHits batchSearch(
-            ReadFence fence, CollectionId collection, Vectors queries, Query.Options options, RequestMemory memory, Deadline deadline) {
-        var head = BatchSearchRequest.newBuilder()
-                .setFence(fence.toMessage())
-                .setOptions(Wire.options(collection, options))
-                .setQueries(queries.count())
-                .setDimension(queries.dimension())
-                .build();
-        var request = new BulkMessage(head, List.of(new BulkMessage.Part(BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
-        BatchSearchReply reply = call(CallErrors.Kind.READ, () -> {
-            BlockingClientCall<Chunk, Chunk> call = stubWithDeadline(deadline).batchSearch();
-            ChunkedUpload.send(request, call, chunk -> Chunk.newBuilder().setData(chunk).build());
-            ByteBuffer all = ChunkedDownload.readAll(call, memory);
-            memory.countHeap(queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
-            return BatchSearchReply.parseFrom(all);
-        });
-        List<Hits> results = decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
+            ReadFence fence,
+            CollectionId collection,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
+        var head =
+                BatchSearchRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setOptions(Wire.options(collection, options))
+                        .setQueries(queries.count())
+                        .setDimension(queries.dimension())
+                        .build();
+        var request =
+                new BulkMessage(
+                        head,
+                        List.of(
+                                new BulkMessage.Part(
+                                        BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
+        BatchSearchReply reply =
+                call(
+                        CallErrors.Kind.READ,
+                        () -> {
+                            BlockingClientCall<Chunk, Chunk> call =
+                                    stubWithDeadline(deadline).batchSearch();
+                            ChunkedUpload.send(
+                                    request,
+                                    call,
+                                    chunk -> Chunk.newBuilder().setData(chunk).build());
+                            ByteBuffer all = ChunkedDownload.readAll(call, memory);
+                            memory.countHeap(
+                                    queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
+                            return BatchSearchReply.parseFrom(all);
+                        });
+        List<Hits> results =
+                decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
         return new GroupHits(results, reply.getHoldsTextIds());
     }
 
@@ -179,85 +247,136 @@ public final class ShardClient implements AutoCloseable {
      * @param memory holds the vectors and fields of the response
      */
     public Rows readRows(
-            ReadFence fence, CollectionId collection, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory,
+            ReadFence fence,
+            CollectionId collection,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
             Deadline deadline) {
-        var request = ReadRowsRequest.newBuilder()
-                .setFence(fence.toMessage())
-                .setCollectionId(collection.value())
-                .setWithoutVectors(!withVectors)
-                .setWithoutFields(!withFields);
+        var request =
+                ReadRowsRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setCollectionId(collection.value())
+                        .setWithoutVectors(!withVectors)
+                        .setWithoutFields(!withFields);
         Wire.select(request, selection);
-        return call(CallErrors.Kind.READ, () -> {
-            Wire.ParsedRowsReply answer = Wire.parseRowsReply(ChunkedDownload.readAll(stubWithDeadline(deadline).readRows(request.build()), memory));
-            memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
-            return decode(answer, Wire::rows);
-        });
+        return call(
+                CallErrors.Kind.READ,
+                () -> {
+                    Wire.ParsedRowsReply answer =
+                            Wire.parseRowsReply(
+                                    ChunkedDownload.readAll(
+                                            stubWithDeadline(deadline).readRows(request.build()),
+                                            memory));
+                    memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
+                    return decode(answer, Wire::rows);
+                });
     }
 
-    public CollectionStats describe(ReadFence fence, CollectionId collection, boolean withFieldNames, Deadline deadline) {
-        var request = DescribeCollectionRequest.newBuilder()
-                .setFence(fence.toMessage())
-                .setCollectionId(collection.value())
-                .setWithFieldNames(withFieldNames)
-                .build();
-        return decode(call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).describeCollection(request)), Wire::stats);
+    public CollectionStats describe(
+            ReadFence fence, CollectionId collection, boolean withFieldNames, Deadline deadline) {
+        var request =
+                DescribeCollectionRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setCollectionId(collection.value())
+                        .setWithFieldNames(withFieldNames)
+                        .build();
+        return decode(
+                call(
+                        CallErrors.Kind.READ,
+                        () -> stubWithDeadline(deadline).describeCollection(request)),
+                Wire::stats);
     }
 
     /** Waits up to {@code wait} for the node to finish building the collection's index. */
-    public IndexProgress awaitIndex(GroupFence fence, CollectionId collection, Duration wait, Deadline deadline) {
-        var request = AwaitIndexRequest.newBuilder()
-                .setFence(fence.toMessage())
-                .setCollectionId(collection.value())
-                .setWaitMillis(Math.toIntExact(wait.toMillis()))
-                .build();
-        IndexReport report = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).awaitIndex(request));
+    public IndexProgress awaitIndex(
+            GroupFence fence, CollectionId collection, Duration wait, Deadline deadline) {
+        var request =
+                AwaitIndexRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setCollectionId(collection.value())
+                        .setWaitMillis(Math.toIntExact(wait.toMillis()))
+                        .build();
+        IndexReport report =
+                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).awaitIndex(request));
         return new IndexProgress(report.getBuilding(), report.getFailed(), report.getState());
     }
 
     public GroupCatalog listCollections(GroupFence fence, Deadline deadline) {
         var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
-        ListCollectionsReply reply = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).listCollections(request));
-        List<CollectionInfo> collections = reply.getCollectionsList().stream().map(state -> decode(state, Wire::stats).info()).toList();
+        ListCollectionsReply reply =
+                call(
+                        CallErrors.Kind.READ,
+                        () -> stubWithDeadline(deadline).listCollections(request));
+        List<CollectionInfo> collections =
+                reply.getCollectionsList().stream()
+                        .map(state -> decode(state, Wire::stats).info())
+                        .toList();
         var parameters = new HashMap<CollectionId, IndexParameters>();
         for (int i = 0; i < collections.size(); i++) {
             IndexMode mode = collections.get(i).indexMode();
             CollectionState state = reply.getCollections(i);
             if (mode == null || !state.hasIndexParameters()) continue;
-            parameters.put(collections.get(i).id(), decode(state.getIndexParameters(), given -> IndexWire.parameters(mode, given)));
+            parameters.put(
+                    collections.get(i).id(),
+                    decode(state.getIndexParameters(), given -> IndexWire.parameters(mode, given)));
         }
         return new GroupCatalog(List.copyOf(reply.getDatabasesList()), collections, parameters);
     }
 
     public void checkpoint(GroupFence fence, CollectionId collection, Deadline deadline) {
-        var request = CheckpointRequest.newBuilder().setFence(fence.toMessage()).setCollectionId(collection.value()).build();
-        CheckpointReply done = call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).checkpoint(request));
-        log.atDebug().addKeyValue("node", address).addKeyValue("folded_lsn", done.getFoldedLsn()).log("checkpoint completed");
+        var request =
+                CheckpointRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setCollectionId(collection.value())
+                        .build();
+        CheckpointReply done =
+                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).checkpoint(request));
+        log.atDebug()
+                .addKeyValue("node", address)
+                .addKeyValue("folded_lsn", done.getFoldedLsn())
+                .log("checkpoint completed");
     }
 
     /**
-     * Begins or cancels a handover. During a handover the primary rejects new writes and waits until all pending writes are committed, so that another member can become the primary.
+     * Begins or cancels a handover. During a handover the primary rejects new writes and waits
+     * until all pending writes are committed, so that another member can become the primary.
      *
      * @return true if the handover is complete; false if it is still in progress or was cancelled
      */
     public boolean handOver(GroupFence fence, boolean begin, Deadline deadline) {
-        var request = HandOverRequest.newBuilder().setFence(fence.toMessage()).setBegin(begin).build();
-        return call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).handOver(request)).getHandedOver();
+        var request =
+                HandOverRequest.newBuilder().setFence(fence.toMessage()).setBegin(begin).build();
+        return call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).handOver(request))
+                .getHandedOver();
     }
 
     /** Marks a replica for rebuild from a snapshot of its primary. */
     public void markForRebuild(GroupFence fence, Deadline deadline) {
         var request = GiveUpCopyRequest.newBuilder().setFence(fence.toMessage()).build();
-        GiveUpCopyReply _ = call(CallErrors.Kind.WRITE, () -> stubWithDeadline(deadline).giveUpCopy(request));
+        GiveUpCopyReply _ =
+                call(CallErrors.Kind.WRITE, () -> stubWithDeadline(deadline).giveUpCopy(request));
     }
 
-    /** Sends the node its group assignment and returns its status. Never throws, because the prober needs to know how a probe failed. */
+    /**
+     * Sends the node its group assignment and returns its status. Never throws, because the prober
+     * needs to know how a probe failed.
+     */
     public ProbeOutcome probe(GroupAssignment assignment, Deadline deadline) {
         return probe(assignment, transports.current(), deadline);
     }
 
     /** Like {@link #probe(View, Deadline)}, but over the given transport. */
     public ProbeOutcome probe(GroupAssignment assignment, Transport transport, Deadline deadline) {
-        return probe(transport, ProbeRequest.newBuilder().setView(assignment.message()).setUri(address.uri()).setLeaseEpoch(assignment.image().lease().epoch().value()).build(), deadline);
+        return probe(
+                transport,
+                ProbeRequest.newBuilder()
+                        .setView(assignment.message())
+                        .setUri(address.uri())
+                        .setLeaseEpoch(assignment.image().lease().epoch().value())
+                        .build(),
+                deadline);
     }
 
     /** Like {@link #probe(View, Deadline)}, but without sending an assignment. */
@@ -268,7 +387,8 @@ public final class ShardClient implements AutoCloseable {
     /**
      * Selects the transport for subsequent calls from the result of a probe.
      *
-     * @param httpResponded whether the node responded over HTTP after it failed to respond over gRPC
+     * @param httpResponded whether the node responded over HTTP after it failed to respond over
+     *     gRPC
      */
     public void updateTransport(ProbeOutcome grpcOutcome, boolean httpResponded) {
         transports.updateTransport(grpcOutcome, httpResponded);
@@ -276,19 +396,31 @@ public final class ShardClient implements AutoCloseable {
 
     private ProbeOutcome probe(Transport transport, ProbeRequest request, Deadline deadline) {
         try {
-            return new ProbeOutcome.Responded(NodeReport.of(transports.stub(transport, deadline).probe(request)));
+            return new ProbeOutcome.Responded(
+                    NodeReport.of(transports.stub(transport, deadline).probe(request)));
         } catch (StatusException | StatusRuntimeException failed) {
             Status status = Status.fromThrowable(failed);
             return switch (status.getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    new ProbeOutcome.Rejected(NodeState.WRONG_KEY, "the node rejected this coordinator's API key; check --shard-api-key");
-                case UNIMPLEMENTED -> new ProbeOutcome.Rejected(NodeState.WRONG_VERSION, "the node uses an incompatible protocol version");
-                default -> TlsFailure.reason(status.getCause()) instanceof String tlsFailure
-                        ? new ProbeOutcome.Rejected(NodeState.WRONG_CERTIFICATE, tlsFailure)
-                        : new ProbeOutcome.NoResponse(CallErrors.reason(status), transports.contact(transport, status));
+                        new ProbeOutcome.Rejected(
+                                NodeState.WRONG_KEY,
+                                "the node rejected this coordinator's API key; check"
+                                        + " --shard-api-key");
+                case UNIMPLEMENTED ->
+                        new ProbeOutcome.Rejected(
+                                NodeState.WRONG_VERSION,
+                                "the node uses an incompatible protocol version");
+                default ->
+                        TlsFailure.reason(status.getCause()) instanceof String tlsFailure
+                                ? new ProbeOutcome.Rejected(NodeState.WRONG_CERTIFICATE, tlsFailure)
+                                : new ProbeOutcome.NoResponse(
+                                        CallErrors.reason(status),
+                                        transports.contact(transport, status));
             };
         } catch (IllegalArgumentException malformed) {
-            return new ProbeOutcome.Rejected(NodeState.WRONG_VERSION, "the node's probe response is malformed: " + malformed.getMessage());
+            return new ProbeOutcome.Rejected(
+                    NodeState.WRONG_VERSION,
+                    "the node's probe response is malformed: " + malformed.getMessage());
         }
     }
 
@@ -309,11 +441,15 @@ public final class ShardClient implements AutoCloseable {
             throw malformedResponse(malformed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("this coordinator is stopping"), interrupted);
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown("this coordinator is stopping"), interrupted);
         }
     }
 
-    /** Decodes part of a response. Decoding is a pure function, so any failure means that the node sent malformed data. */
+    /**
+     * Decodes part of a response. Decoding is a pure function, so any failure means that the node
+     * sent malformed data.
+     */
     private <M, T> T decode(M message, Function<M, T> decoder) {
         try {
             return decoder.apply(message);
@@ -323,10 +459,13 @@ public final class ShardClient implements AutoCloseable {
     }
 
     private LynseException malformedResponse(Exception malformed) {
-        return new LynseException(new LynseError.Internal(address + " sent a malformed response"), malformed);
+        return new LynseException(
+                new LynseError.Internal(address + " sent a malformed response"), malformed);
     }
 
-    /** Returns a client for this node in its role as a metadata owner. That client uses only gRPC. */
+    /**
+     * Returns a client for this node in its role as a metadata owner. That client uses only gRPC.
+     */
     public OwnerClient owner() {
         return new OwnerClient(address, transports.grpc());
     }

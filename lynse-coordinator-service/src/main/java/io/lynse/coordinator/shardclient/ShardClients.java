@@ -13,6 +13,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lynse.http.tls.Tls;
 import io.netty.channel.ChannelOption;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,22 +24,32 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** Holds one client, with its channels, per node. Clients are created on first use and kept until this object is closed. Thread-safe. */
+/**
+ * Holds one client, with its channels, per node. Clients are created on first use and kept until
+ * this object is closed. Thread-safe.
+ */
 public final class ShardClients implements AutoCloseable {
 
-    /** Size limit for one inbound message. The HTTP layer limits k, and thus the hits in a unary response, but fields have no limit of their own. */
+    /**
+     * Size limit for one inbound message. The HTTP layer limits k, and thus the hits in a unary
+     * response, but fields have no limit of their own.
+     */
     static final int INBOUND_BYTES_MAX = 64 << 20;
 
     /** Short, so that calls quickly detect both that a port is closed and that it is open again. */
     private static final int CONNECT_MILLIS_MAX = 2000;
 
-    /** Idle time before a keepalive ping. If the ping times out, the connection is closed and its pending calls fail. */
+    /**
+     * Idle time before a keepalive ping. If the ping times out, the connection is closed and its
+     * pending calls fail.
+     */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
     private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Map<String, ShardClient> clients = new ConcurrentHashMap<>();
     private final Function<NodeAddress, ManagedChannel> channels;
@@ -44,7 +57,10 @@ public final class ShardClients implements AutoCloseable {
     private final ExecutorService callbacks;
     private volatile Consumer<String> connectionLostListener = _ -> {};
 
-    private ShardClients(Function<NodeAddress, ManagedChannel> channels, HttpChannel.Resources http, ExecutorService callbacks) {
+    private ShardClients(
+            Function<NodeAddress, ManagedChannel> channels,
+            HttpChannel.Resources http,
+            ExecutorService callbacks) {
         this.channels = channels;
         this.http = http;
         this.callbacks = callbacks;
@@ -58,21 +74,36 @@ public final class ShardClients implements AutoCloseable {
      */
     public static ShardClients overNetwork(@Nullable String apiKey, Tls tls) {
         var callbacks = Executors.newVirtualThreadPerTaskExecutor();
-        return new ShardClients(node -> {
-            var builder = NettyChannelBuilder.forAddress(node.host(), node.grpcPort(), node.secure() ? tls.client() : InsecureChannelCredentials.create())
-                    .executor(callbacks)
-                    .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
-                    .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
-                    .maxInboundMessageSize(INBOUND_BYTES_MAX);
-            if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
-            return builder.build();
-        }, HttpChannel.Resources.create(apiKey, tls), callbacks);
+        return new ShardClients(
+                node -> {
+                    var builder =
+                            NettyChannelBuilder.forAddress(
+                                            node.host(),
+                                            node.grpcPort(),
+                                            node.secure()
+                                                    ? tls.client()
+                                                    : InsecureChannelCredentials.create())
+                                    .executor(callbacks)
+                                    .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
+                                    .keepAliveTimeout(
+                                            KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                                    .withOption(
+                                            ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                                            CONNECT_MILLIS_MAX)
+                                    .maxInboundMessageSize(INBOUND_BYTES_MAX);
+                    if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
+                    return builder.build();
+                },
+                HttpChannel.Resources.create(apiKey, tls),
+                callbacks);
     }
 
     /** Creates clients on custom channels, for tests. */
     public static ShardClients overChannels(Function<NodeAddress, ManagedChannel> channels) {
-        return new ShardClients(channels, HttpChannel.Resources.create(null, Tls.NONE), Executors.newVirtualThreadPerTaskExecutor());
+        return new ShardClients(
+                channels,
+                HttpChannel.Resources.create(null, Tls.NONE),
+                Executors.newVirtualThreadPerTaskExecutor());
     }
 
     /**
@@ -81,18 +112,22 @@ public final class ShardClients implements AutoCloseable {
      * @param uri the member's URI, as written in the cluster image
      */
     public ShardClient at(String uri) {
-        return clients.computeIfAbsent(uri, key -> {
-            NodeAddress address = NodeAddress.parse(key);
-            ManagedChannel channel = channels.apply(address);
-            watchConnection(key, channel);
-            return new ShardClient(address, new NodeTransports(channel, new HttpChannel(address, http)));
-        });
+        return clients.computeIfAbsent(
+                uri,
+                key -> {
+                    NodeAddress address = NodeAddress.parse(key);
+                    ManagedChannel channel = channels.apply(address);
+                    watchConnection(key, channel);
+                    return new ShardClient(
+                            address, new NodeTransports(channel, new HttpChannel(address, http)));
+                });
     }
 
     /**
      * Sets the listener for lost connections.
      *
-     * @param listener receives a node's address as soon as a connection to it closes, even if no call is in progress; must not block
+     * @param listener receives a node's address as soon as a connection to it closes, even if no
+     *     call is in progress; must not block
      */
     public void onConnectionLost(Consumer<String> listener) {
         connectionLostListener = listener;
@@ -101,10 +136,12 @@ public final class ShardClients implements AutoCloseable {
     private void watchConnection(String uri, ManagedChannel channel) {
         ConnectivityState state = channel.getState(false);
         if (state == ConnectivityState.SHUTDOWN) return;
-        channel.notifyWhenStateChanged(state, () -> {
-            if (state == ConnectivityState.READY) connectionLostListener.accept(uri);
-            watchConnection(uri, channel);
-        });
+        channel.notifyWhenStateChanged(
+                state,
+                () -> {
+                    if (state == ConnectivityState.READY) connectionLostListener.accept(uri);
+                    watchConnection(uri, channel);
+                });
     }
 
     @Override
@@ -117,8 +154,10 @@ public final class ShardClients implements AutoCloseable {
     private static ClientInterceptor bearerTokenInterceptor(String apiKey) {
         return new ClientInterceptor() {
             @Override
-            public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-                return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                return new ForwardingClientCall.SimpleForwardingClientCall<>(
+                        next.newCall(method, options)) {
                     @Override
                     public void start(Listener<A> listener, Metadata headers) {
                         headers.put(AUTHORIZATION, "Bearer " + apiKey);

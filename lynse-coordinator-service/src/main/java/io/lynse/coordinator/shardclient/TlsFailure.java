@@ -1,28 +1,51 @@
 package io.lynse.coordinator.shardclient;
 
 import io.netty.handler.ssl.NotSslRecordException;
-import java.security.cert.CertificateException;
-import javax.net.ssl.SSLException;
+
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes TLS configuration failures with a reachable node. No request was sent in these cases. An interrupted handshake is not one of them, because a dying or hung node causes it too. */
+import java.security.cert.CertificateException;
+
+import javax.net.ssl.SSLException;
+
+/**
+ * Recognizes TLS configuration failures with a reachable node. No request was sent in these cases.
+ * An interrupted handshake is not one of them, because a dying or hung node causes it too.
+ */
 public final class TlsFailure {
 
     /** The JDK's message for a plaintext response. Netty has an exception type instead. */
     private static final String PLAINTEXT_MESSAGE = "plaintext connection?";
 
-    /** The JDK's message if the node supports none of the offered TLS parameters. Only a live node sends this alert. */
+    /**
+     * The JDK's message if the node supports none of the offered TLS parameters. Only a live node
+     * sends this alert.
+     */
     private static final String HANDSHAKE_ALERT = "Received fatal alert: handshake_failure";
 
     private TlsFailure() {}
 
-    /** Returns a message for operators, or null if the failure is not a TLS configuration problem. */
+    /**
+     * Returns a message for operators, or null if the failure is not a TLS configuration problem.
+     */
     public static @Nullable String reason(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateException) return "TLS certificate verification failed (" + cause.getMessage() + "): check --tls-authority, and the certificate's host names and validity dates";
+            if (cause instanceof CertificateException) {
+                return "TLS certificate verification failed ("
+                        + cause.getMessage()
+                        + "): check --tls-authority, and the certificate's host names and validity"
+                        + " dates";
+            }
             String message = String.valueOf(cause.getMessage());
-            if (cause instanceof SSLException && message.contains(HANDSHAKE_ALERT)) return "the TLS handshake failed, because this JVM does not support the node's certificate type: use an RSA or EC key of a standard size";
-            if (cause instanceof NotSslRecordException || cause instanceof SSLException && message.contains(PLAINTEXT_MESSAGE)) return "the node does not use TLS, but its cluster address is https://; start it with --tls-certificate";
+            if (cause instanceof SSLException && message.contains(HANDSHAKE_ALERT)) {
+                return "the TLS handshake failed, because this JVM does not support the node's"
+                        + " certificate type: use an RSA or EC key of a standard size";
+            }
+            if (cause instanceof NotSslRecordException
+                    || cause instanceof SSLException && message.contains(PLAINTEXT_MESSAGE)) {
+                return "the node does not use TLS, but its cluster address is https://; start it"
+                        + " with --tls-certificate";
+            }
         }
         return null;
     }

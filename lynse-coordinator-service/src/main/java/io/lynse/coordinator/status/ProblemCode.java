@@ -2,7 +2,10 @@ package io.lynse.coordinator.status;
 
 import java.util.Locale;
 
-/** The kinds of {@link Problem}. The names are part of the public API and are listed in docs/operations/troubleshooting.md. */
+/**
+ * The kinds of {@link Problem}. The names are part of the public API and are listed in
+ * docs/operations/troubleshooting.md.
+ */
 public enum ProblemCode {
     /** The coordinator has no probe result for the primary yet. */
     NOT_PROBED,
@@ -30,7 +33,10 @@ public enum ProblemCode {
     REPLICA_OUT_OF_SYNC,
     /** The checksums of the members differ, and there is no majority. */
     REPLICAS_DIVERGED,
-    /** A shard group rejects writes because it has fewer members available than {@code min_active_members}. */
+    /**
+     * A shard group rejects writes because it has fewer members available than {@code
+     * min_active_members}.
+     */
     TOO_FEW_ACTIVE_MEMBERS,
     /** The primary is the only in-sync member of a replicated shard group. */
     NO_ACTIVE_REPLICA,

@@ -1,4 +1,7 @@
-/** The states and problem codes that a coordinator reports in {@code /cluster_info} and {@code /coordinator_status}. */
+/**
+ * The states and problem codes that a coordinator reports in {@code /cluster_info} and {@code
+ * /coordinator_status}.
+ */
 @NullMarked
 package io.lynse.coordinator.status;
 

@@ -3,7 +3,10 @@ package io.lynse.coordinator.write;
 import io.lynse.model.Ids;
 
 /**
- * The integer ids of one collection that this coordinator may assign. Ids come from blocks that the cluster metadata allocates permanently. The first block has exactly the requested size, and later blocks double up to a limit. A small collection therefore has no gaps in its ids, and a bulk load needs few proposals. If the response to an allocation is lost, that block is skipped.
+ * The integer ids of one collection that this coordinator may assign. Ids come from blocks that the
+ * cluster metadata allocates permanently. The first block has exactly the requested size, and later
+ * blocks double up to a limit. A small collection therefore has no gaps in its ids, and a bulk load
+ * needs few proposals. If the response to an allocation is lost, that block is skipped.
  *
  * <p>This is a pure state machine with no I/O, threads or clock. Not thread-safe.
  */
@@ -13,10 +16,16 @@ public final class IdBlock {
     public sealed interface Next {
         record Taken(Ids.Range ids) implements Next {}
 
-        /** The caller must find the lowest id above all stored rows of the collection and pass it to {@link #setFloor}. */
+        /**
+         * The caller must find the lowest id above all stored rows of the collection and pass it to
+         * {@link #setFloor}.
+         */
         record NeedsFloor() implements Next {}
 
-        /** The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata, and call {@link #onAllocated} on success. */
+        /**
+         * The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata,
+         * and call {@link #onAllocated} on success.
+         */
         record NeedsAllocation(long count, long atLeast) implements Next {}
     }
 
@@ -27,11 +36,16 @@ public final class IdBlock {
     private long lastBlockSize;
     private long atLeast = -1;
 
-    /** Takes {@code count} consecutive ids (at least 1), or returns what the caller must do first. */
+    /**
+     * Takes {@code count} consecutive ids (at least 1), or returns what the caller must do first.
+     */
     public Next take(int count) {
         if (atLeast < 0) return new Next.NeedsFloor();
         long missing = count - (end - next);
-        if (missing > 0) return new Next.NeedsAllocation(Math.max(missing, Math.min(2 * lastBlockSize, BLOCK_SIZE_MAX)), atLeast);
+        if (missing > 0) {
+            return new Next.NeedsAllocation(
+                    Math.max(missing, Math.min(2 * lastBlockSize, BLOCK_SIZE_MAX)), atLeast);
+        }
         var taken = new Ids.Range(next, count);
         next += count;
         return new Next.Taken(taken);
@@ -42,7 +56,8 @@ public final class IdBlock {
     }
 
     public void onAllocated(long first, long count) {
-        if (first != end) next = first; // another coordinator allocated in between, so skip the rest of the old block
+        // Another coordinator allocated in between, so skip the rest of the old block.
+        if (first != end) next = first;
         end = first + count;
         lastBlockSize = count;
     }

@@ -9,6 +9,7 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -18,13 +19,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
- * Generates integer ids, with one {@link IdBlock} per collection. Ids left in a block when the process exits are never used.
+ * Generates integer ids, with one {@link IdBlock} per collection. Ids left in a block when the
+ * process exits are never used.
  *
- * <p>Writes with explicit ids do not update the metadata, so a generated id can collide with one that a client chose. The group then rejects the row, and {@link #invalidate} makes the next block start above all stored ids.
+ * <p>Writes with explicit ids do not update the metadata, so a generated id can collide with one
+ * that a client chose. The group then rejects the row, and {@link #invalidate} makes the next block
+ * start above all stored ids.
  */
 final class IdBlocks {
 
-    /** Maximum wait for a collection's lock. It is longer than the wait for a restarting group. Without it, queued requests would each wait in turn for unavailable metadata. */
+    /**
+     * Maximum wait for a collection's lock. It is longer than the wait for a restarting group.
+     * Without it, queued requests would each wait in turn for unavailable metadata.
+     */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -36,23 +43,33 @@ final class IdBlocks {
         this.authority = authority;
     }
 
-    /** Finds the lowest id above all stored rows of a collection. Called on first use and after a collision. */
+    /**
+     * Finds the lowest id above all stored rows of a collection. Called on first use and after a
+     * collision.
+     */
     interface FloorLookup {
         long find();
     }
 
     /** Takes {@code count} consecutive ids (at least 1). */
     Ids.Range take(CollectionId collection, int count, FloorLookup floor, Deadline deadline) {
-        CollectionAllocator blocks = collections.computeIfAbsent(collection, CollectionAllocator::new);
+        CollectionAllocator blocks =
+                collections.computeIfAbsent(collection, CollectionAllocator::new);
         evictDroppedCollections();
         return blocks.take(count, floor, deadline);
     }
 
-    /** Evicts dropped collections, for which there is no notification. Evicting a collection that is newer than the local image is safe: it only wastes the rest of a block, because the metadata never allocates an id twice. */
+    /**
+     * Evicts dropped collections, for which there is no notification. Evicting a collection that is
+     * newer than the local image is safe: it only wastes the rest of a block, because the metadata
+     * never allocates an id twice.
+     */
     private void evictDroppedCollections() {
         Collection<CollectionImage> declared = authority.image().collections().values();
         if (collections.size() <= declared.size()) return;
-        collections.keySet().retainAll(declared.stream().map(CollectionImage::id).collect(Collectors.toSet()));
+        collections
+                .keySet()
+                .retainAll(declared.stream().map(CollectionImage::id).collect(Collectors.toSet()));
     }
 
     void invalidate(CollectionId collection) {
@@ -80,7 +97,13 @@ final class IdBlocks {
 
         Ids.Range take(int count, FloorLookup floor, Deadline deadline) {
             if (!tryLock(deadline.atMost(LOCK_TIMEOUT))) {
-                throw new LynseException(new LynseError.Unavailable("timed out generating ids for collection " + collection + ": earlier requests are still waiting for the cluster metadata or a shard group", RETRY_AFTER));
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "timed out generating ids for collection "
+                                        + collection
+                                        + ": earlier requests are still waiting for the cluster"
+                                        + " metadata or a shard group",
+                                RETRY_AFTER));
             }
             try {
                 while (true) {
@@ -88,10 +111,18 @@ final class IdBlocks {
                         case IdBlock.Next.Taken(Ids.Range ids) -> {
                             return ids;
                         }
-                        case IdBlock.Next.NeedsFloor() -> block.setFloor(WritePreparation.step(floor::find));
+                        case IdBlock.Next.NeedsFloor() ->
+                                block.setFloor(WritePreparation.step(floor::find));
                         case IdBlock.Next.NeedsAllocation(long missing, long atLeast) -> {
-                            var accepted = WritePreparation.step(() -> authority.propose(new Command.AllocateIds(collection, missing, atLeast), deadline));
-                            var granted = (MetadataRecord.IdsAllocated) accepted.records().getFirst();
+                            var accepted =
+                                    WritePreparation.step(
+                                            () ->
+                                                    authority.propose(
+                                                            new Command.AllocateIds(
+                                                                    collection, missing, atLeast),
+                                                            deadline));
+                            var granted =
+                                    (MetadataRecord.IdsAllocated) accepted.records().getFirst();
                             block.onAllocated(granted.first(), granted.count());
                         }
                     }

@@ -12,9 +12,11 @@ import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Claims idempotency keys in their home groups. See {@link KeyedRequest}. */
 final class KeyClaims {
@@ -36,18 +38,31 @@ final class KeyClaims {
      * Claims the request's key. No row has been sent at this point.
      *
      * @param ids the ids to reserve for rows without one, or null if all rows have ids
-     * @return the reserved ids, if any: either {@code ids}, or the ids of an earlier identical claim
+     * @return the reserved ids, if any: either {@code ids}, or the ids of an earlier identical
+     *     claim
      * @throws LynseException KeyReused if a different request used the key, or Unavailable
      */
-    Optional<Ids.Range> claim(CollectionImage collection, KeyedRequest request, RequestId claim, Ids.@Nullable Range ids, Deadline deadline) {
+    Optional<Ids.Range> claim(
+            CollectionImage collection,
+            KeyedRequest request,
+            RequestId claim,
+            Ids.@Nullable Range ids,
+            Deadline deadline) {
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, ids);
         return WritePreparation.step(
-                () -> groups.write(homeGroup(collection, request.key()), attemptTimeout, deadline, (node, fence, attempt) -> node.claim(fence, entry, attempt)));
+                () ->
+                        groups.write(
+                                homeGroup(collection, request.key()),
+                                attemptTimeout,
+                                deadline,
+                                (node, fence, attempt) -> node.claim(fence, entry, attempt)));
     }
 
     /** Returns the group that would store a row whose id is the key. */
     private static ShardGroupId homeGroup(CollectionImage collection, IdempotencyKey key) {
         BucketTable table = collection.table();
-        return table.groupOf(new BucketHash(collection.name(), table.bucketCount()).bucketOf(RowId.of(key.text())));
+        return table.groupOf(
+                new BucketHash(collection.name(), table.bucketCount())
+                        .bucketOf(RowId.of(key.text())));
     }
 }

@@ -5,21 +5,32 @@ import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the write ids for a request that has an idempotency key. The request first claims the key in one group, the key's home group, regardless of where its rows go. A different request with the same key is therefore detected before any of its rows is written. The request then sends its parts with write ids derived from the key.
+ * Derives the write ids for a request that has an idempotency key. The request first claims the key
+ * in one group, the key's home group, regardless of where its rows go. A different request with the
+ * same key is therefore detected before any of its rows is written. The request then sends its
+ * parts with write ids derived from the key.
  *
- * <p>If ids are generated, each round assigns new ids to the rows that a group rejected in the previous round. A claim for those rows records the ids, so that a retry gets the same ids and produces the same parts.
+ * <p>If ids are generated, each round assigns new ids to the rows that a group rejected in the
+ * previous round. A claim for those rows records the ids, so that a retry gets the same ids and
+ * produces the same parts.
  *
- * <p>Each group's log advances at its own rate, so one group can expire a claim or a part before another. A part's write id therefore includes the claimed ids, and its digest covers its rows. A part that is sent again is then either identical to the cached one, new to the group, or rejected.
+ * <p>Each group's log advances at its own rate, so one group can expire a claim or a part before
+ * another. A part's write id therefore includes the claimed ids, and its digest covers its rows. A
+ * part that is sent again is then either identical to the cached one, new to the group, or
+ * rejected.
  *
  * @param digest the digest of the whole request
  */
 record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
 
     /**
-     * Returns the request id of a claim. The first round's claim depends only on the key. Later claims also depend on their rows, because which rows need new ids depends on which groups respond, and that can differ on a retry.
+     * Returns the request id of a claim. The first round's claim depends only on the key. Later
+     * claims also depend on their rows, because which rows need new ids depends on which groups
+     * respond, and that can differ on a retry.
      *
      * @param rows positions of the rows that get ids together in this round
      */
@@ -37,10 +48,13 @@ record KeyedRequest(CollectionId collection, IdempotencyKey key, long digest) {
     /**
      * Returns the write ids for the request's parts.
      *
-     * @param claimedIds the ids that a claim reserved for the rows, or null if the request has explicit ids
+     * @param claimedIds the ids that a claim reserved for the rows, or null if the request has
+     *     explicit ids
      */
     PartWriteIds parts(Ids.@Nullable Range claimedIds) {
         String source = claimedIds == null ? "rows" : "rows from " + claimedIds.start();
-        return part -> new RequestId(key.writeId(collection, source), RequestDigest.ofPart(digest, part.rows()));
+        return part ->
+                new RequestId(
+                        key.writeId(collection, source), RequestDigest.ofPart(digest, part.rows()));
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.error.LynseError;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record PartOutcome(Part part, @Nullable LynseError error) {
 
-    public enum Status { WRITTEN, REFUSED, UNKNOWN }
+    public enum Status {
+        WRITTEN,
+        REFUSED,
+        UNKNOWN
+    }
 
     public Status status() {
         return switch (error) {

@@ -2,6 +2,7 @@ package io.lynse.coordinator.write;
 
 import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.model.RequestId;
+
 import java.util.function.Supplier;
 
 /** Assigns the id by which a group recognizes a retry of its part of a request. */

@@ -2,10 +2,14 @@ package io.lynse.coordinator.write;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Runs the steps that precede sending rows: fixing the dimension, allocating ids and claiming a key. Each step is idempotent. */
+/**
+ * Runs the steps that precede sending rows: fixing the dimension, allocating ids and claiming a
+ * key. Each step is idempotent.
+ */
 final class WritePreparation {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -15,7 +19,8 @@ final class WritePreparation {
     /**
      * Runs one step.
      *
-     * @throws LynseException never with OutcomeUnknown or DeadlineExceeded; these become Unavailable, because no row has been sent yet
+     * @throws LynseException never with OutcomeUnknown or DeadlineExceeded; these become
+     *     Unavailable, because no row has been sent yet
      */
     static <T> T step(Supplier<T> step) {
         try {
@@ -23,7 +28,9 @@ final class WritePreparation {
         } catch (LynseException failed) {
             throw switch (failed.error()) {
                 case LynseError.OutcomeUnknown _, LynseError.DeadlineExceeded _ ->
-                    new LynseException(new LynseError.Unavailable(failed.error().message(), RETRY_AFTER), failed);
+                        new LynseException(
+                                new LynseError.Unavailable(failed.error().message(), RETRY_AFTER),
+                                failed);
                 default -> failed;
             };
         }

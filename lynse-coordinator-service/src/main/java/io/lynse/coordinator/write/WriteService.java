@@ -20,6 +20,9 @@ import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,18 +31,25 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/** Splits a batch by shard group, sends the parts in parallel, and reports the outcome of every row. */
+/**
+ * Splits a batch by shard group, sends the parts in parallel, and reports the outcome of every row.
+ */
 public final class WriteService {
 
     /** Timeout for one attempt to write one part, excluding the allowance for its size. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The throughput that the size allowance assumes: 4 MB/s, for a slow but healthy network and disk. */
+    /**
+     * The throughput that the size allowance assumes: 4 MB/s, for a slow but healthy network and
+     * disk.
+     */
     private static final long ATTEMPT_BYTES_PER_MILLI = 4_000;
 
-    /** Maximum rounds of collisions between generated and explicit ids. More rounds mean that a client inserts ids faster than new ones can be allocated. */
+    /**
+     * Maximum rounds of collisions between generated and explicit ids. More rounds mean that a
+     * client inserts ids faster than new ones can be allocated.
+     */
     private static final int COLLISIONS_MAX = 16;
 
     private final MetadataAuthority authority;
@@ -54,7 +64,11 @@ public final class WriteService {
      *
      * @param writeIds supplies 16 random bytes
      */
-    public WriteService(MetadataAuthority authority, GroupCalls groups, HybridClock clock, Supplier<byte[]> writeIds) {
+    public WriteService(
+            MetadataAuthority authority,
+            GroupCalls groups,
+            HybridClock clock,
+            Supplier<byte[]> writeIds) {
         this.authority = authority;
         this.groups = groups;
         this.blocks = new IdBlocks(authority);
@@ -68,19 +82,30 @@ public final class WriteService {
      *
      * @param key the client's idempotency key, or null
      * @param memory holds the batch; the parts are sent directly from it
-     * @param floor supplies the lowest integer id above all rows of the collection; called only if ids must be generated
+     * @param floor supplies the lowest integer id above all rows of the collection; called only if
+     *     ids must be generated
      * @return one id per row, in row order
-     * @throws LynseException InvalidArgument if the whole batch is rejected, PartialWrite if only some groups wrote their part, or KeyReused if a different request used the key
+     * @throws LynseException InvalidArgument if the whole batch is rejected, PartialWrite if only
+     *     some groups wrote their part, or KeyReused if a different request used the key
      */
     public Ids write(
-            CollectionImage collection, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Supplier<Long> floor, Deadline deadline) {
+            CollectionImage collection,
+            RowBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Supplier<Long> floor,
+            Deadline deadline) {
         if (batch.count() == 0) return Ids.NONE;
         rejectNonFinite(batch);
         BatchRules.check(batch, collection.elementType());
         Ids ids = batch.ids();
-        KeyedRequest keyed = key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
+        KeyedRequest keyed =
+                key == null
+                        ? null
+                        : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
         fixDimension(collection, batch.vectors().dimension(), deadline);
-        // All groups and all resent parts share one stamp; the row position breaks ties. A client retry gets a new stamp.
+        // All groups and all resent parts share one stamp; the row position breaks ties. A client
+        // retry gets a new stamp.
         long stamp = clock.next();
         return ids == null
                 ? writeWithGeneratedIds(collection, batch, keyed, memory, stamp, floor, deadline)
@@ -88,14 +113,28 @@ public final class WriteService {
     }
 
     private Ids writeWithExplicitIds(
-            CollectionImage collection, RowBatch batch, Ids ids, @Nullable KeyedRequest keyed, RequestMemory memory, long stamp, Deadline deadline) {
+            CollectionImage collection,
+            RowBatch batch,
+            Ids ids,
+            @Nullable KeyedRequest keyed,
+            RequestMemory memory,
+            long stamp,
+            Deadline deadline) {
         PartWriteIds writeIds = claimKey(collection, keyed, deadline);
-        throwIfFailed(send(RowPartition.of(collection, ids), writeIds, (part, request) -> entry(collection, batch, part, stamp, request), memory, deadline), ids);
+        throwIfFailed(
+                send(
+                        RowPartition.of(collection, ids),
+                        writeIds,
+                        (part, request) -> entry(collection, batch, part, stamp, request),
+                        memory,
+                        deadline),
+                ids);
         return ids;
     }
 
     /** Claims the idempotency key, if any, of a request with explicit ids. */
-    private PartWriteIds claimKey(CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
+    private PartWriteIds claimKey(
+            CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
         if (keyed == null) return randomWriteIds;
         claims.claim(collection, keyed, keyed.claim(), null, deadline);
         return keyed.parts(null);
@@ -109,9 +148,18 @@ public final class WriteService {
      */
     private record IdRound(int[] rows, int round, @Nullable ShardGroupId rejectedBy) {}
 
-    /** Writes rows with generated ids. If a generated id collides with an explicit one, the group rejects its part and those rows get new ids. All other rows keep theirs. Each rejected part is retried separately, because different groups may respond on each client retry. */
+    /**
+     * Writes rows with generated ids. If a generated id collides with an explicit one, the group
+     * rejects its part and those rows get new ids. All other rows keep theirs. Each rejected part
+     * is retried separately, because different groups may respond on each client retry.
+     */
     private Ids writeWithGeneratedIds(
-            CollectionImage collection, RowBatch batch, @Nullable KeyedRequest keyed, RequestMemory memory, long stamp, Supplier<Long> floor,
+            CollectionImage collection,
+            RowBatch batch,
+            @Nullable KeyedRequest keyed,
+            RequestMemory memory,
+            long stamp,
+            Supplier<Long> floor,
             Deadline deadline) {
         var ids = new long[batch.count()];
         var finalOutcomes = new ArrayList<PartOutcome>();
@@ -125,22 +173,34 @@ public final class WriteService {
                 taken = allocateIds(idRound, collection, keyed, floor, deadline);
             } catch (LynseException failure) {
                 if (idRound.rejectedBy() == null) throw failure;
-                // Other rows may already be written, so report this failure as one part of the result.
-                finalOutcomes.add(new PartOutcome(new Part(idRound.rejectedBy(), rows), failure.error()));
+                // Other rows may already be written, so report this failure as one part of the
+                // result.
+                finalOutcomes.add(
+                        new PartOutcome(new Part(idRound.rejectedBy(), rows), failure.error()));
                 continue;
             }
             for (int i = 0; i < rows.length; i++) ids[rows[i]] = taken.intAt(i);
             RowBatch assigned = batch.withIds(toCompactIds(ids));
-            List<PartOutcome> outcomes = send(
-                    toRequestPositions(RowPartition.of(collection, taken), rows),
-                    keyed == null ? randomWriteIds : keyed.parts(taken),
-                    (part, request) -> entry(collection, assigned, part, stamp, request),
-                    memory,
-                    deadline);
-            if (outcomes.stream().anyMatch(WriteService::isIdCollision)) blocks.invalidate(collection.id());
+            List<PartOutcome> outcomes =
+                    send(
+                            toRequestPositions(RowPartition.of(collection, taken), rows),
+                            keyed == null ? randomWriteIds : keyed.parts(taken),
+                            (part, request) -> entry(collection, assigned, part, stamp, request),
+                            memory,
+                            deadline);
+            if (outcomes.stream().anyMatch(WriteService::isIdCollision)) {
+                blocks.invalidate(collection.id());
+            }
             for (PartOutcome outcome : outcomes) {
-                if (idRound.round() < COLLISIONS_MAX && isIdCollision(outcome)) pendingRounds.add(new IdRound(outcome.part().rows(), idRound.round() + 1, outcome.part().group()));
-                else finalOutcomes.add(outcome);
+                if (idRound.round() < COLLISIONS_MAX && isIdCollision(outcome)) {
+                    pendingRounds.add(
+                            new IdRound(
+                                    outcome.part().rows(),
+                                    idRound.round() + 1,
+                                    outcome.part().group()));
+                } else {
+                    finalOutcomes.add(outcome);
+                }
             }
         }
         Ids assigned = toCompactIds(ids);
@@ -148,18 +208,38 @@ public final class WriteService {
         return assigned;
     }
 
-    private Ids.Range allocateIds(IdRound idRound, CollectionImage collection, @Nullable KeyedRequest keyed, Supplier<Long> floor, Deadline deadline) {
+    private Ids.Range allocateIds(
+            IdRound idRound,
+            CollectionImage collection,
+            @Nullable KeyedRequest keyed,
+            Supplier<Long> floor,
+            Deadline deadline) {
         Ids.Range taken = blocks.take(collection.id(), idRound.rows().length, floor::get, deadline);
-        return keyed == null ? taken : claims.claim(collection, keyed, keyed.claim(idRound.round(), idRound.rows()), taken, deadline).orElseThrow();
+        return keyed == null
+                ? taken
+                : claims.claim(
+                                collection,
+                                keyed,
+                                keyed.claim(idRound.round(), idRound.rows()),
+                                taken,
+                                deadline)
+                        .orElseThrow();
     }
 
     private static boolean isIdCollision(PartOutcome outcome) {
-        return outcome.error() instanceof LynseError.InvalidArgument(String field, _) && field.equals("ids");
+        return outcome.error() instanceof LynseError.InvalidArgument(String field, _)
+                && field.equals("ids");
     }
 
     /** Converts the row positions of the parts from a subset of the rows to the whole request. */
     private static List<Part> toRequestPositions(List<Part> parts, int[] rows) {
-        return parts.stream().map(part -> new Part(part.group(), Arrays.stream(part.rows()).map(row -> rows[row]).toArray())).toList();
+        return parts.stream()
+                .map(
+                        part ->
+                                new Part(
+                                        part.group(),
+                                        Arrays.stream(part.rows()).map(row -> rows[row]).toArray()))
+                .toList();
     }
 
     /**
@@ -167,59 +247,118 @@ public final class WriteService {
      *
      * @param key the client's idempotency key, or null
      */
-    public void setTombstones(CollectionImage collection, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    public void setTombstones(
+            CollectionImage collection,
+            Ids ids,
+            boolean deleted,
+            @Nullable IdempotencyKey key,
+            Deadline deadline) {
         if (ids.size() == 0) return;
-        PartWriteIds writeIds = claimKey(collection, key == null ? null : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted)), deadline);
+        PartWriteIds writeIds =
+                claimKey(
+                        collection,
+                        key == null
+                                ? null
+                                : new KeyedRequest(
+                                        collection.id(), key, RequestDigest.of(ids, deleted)),
+                        deadline);
         throwIfFailed(
                 send(
                         RowPartition.of(collection, ids),
                         writeIds,
-                        (part, request) -> OutgoingEntry.markRows(
-                                collection.id(), part.rows().length == ids.size() ? ids : ids.pick(part.rows()), deleted, request),
+                        (part, request) ->
+                                OutgoingEntry.markRows(
+                                        collection.id(),
+                                        part.rows().length == ids.size()
+                                                ? ids
+                                                : ids.pick(part.rows()),
+                                        deleted,
+                                        request),
                         RequestMemory.unbounded(),
                         deadline),
                 ids);
     }
 
-    private OutgoingEntry entry(CollectionImage collection, RowBatch batch, Part part, long stamp, RequestId request) {
+    private OutgoingEntry entry(
+            CollectionImage collection, RowBatch batch, Part part, long stamp, RequestId request) {
         return OutgoingEntry.writeRows(collection.id(), batch, part.rows(), stamp, request);
     }
 
     private List<PartOutcome> send(
-            List<Part> parts, PartWriteIds writeIds, BiFunction<Part, RequestId, OutgoingEntry> entries, RequestMemory memory, Deadline deadline) {
+            List<Part> parts,
+            PartWriteIds writeIds,
+            BiFunction<Part, RequestId, OutgoingEntry> entries,
+            RequestMemory memory,
+            Deadline deadline) {
         // Each part retains the memory, because parts in flight outlive an abandoned request.
-        List<Result<Long>> results = groups.inParallel(
-                parts, part -> memory.whileRetained(() -> send(part, entries.apply(part, writeIds.of(part)), deadline)));
+        List<Result<Long>> results =
+                groups.inParallel(
+                        parts,
+                        part ->
+                                memory.whileRetained(
+                                        () ->
+                                                send(
+                                                        part,
+                                                        entries.apply(part, writeIds.of(part)),
+                                                        deadline)));
         var outcomes = new ArrayList<PartOutcome>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
-            outcomes.add(new PartOutcome(parts.get(i), results.get(i) instanceof Result.Failed<Long>(LynseError error) ? error : null));
+            outcomes.add(
+                    new PartOutcome(
+                            parts.get(i),
+                            results.get(i) instanceof Result.Failed<Long>(LynseError error)
+                                    ? error
+                                    : null));
         }
         return outcomes;
     }
 
     private long send(Part part, OutgoingEntry entry, Deadline deadline) {
-        Duration attemptTimeout = ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
-        return groups.write(part.group(), attemptTimeout, deadline, (node, fence, attempt) -> node.append(fence, entry, attempt));
+        Duration attemptTimeout =
+                ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
+        return groups.write(
+                part.group(),
+                attemptTimeout,
+                deadline,
+                (node, fence, attempt) -> node.append(fence, entry, attempt));
     }
 
     private static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {
-        WriteErrors.of(outcomes, ids).ifPresent(error -> {
-            throw new LynseException(error);
-        });
+        WriteErrors.of(outcomes, ids)
+                .ifPresent(
+                        error -> {
+                            throw new LynseException(error);
+                        });
     }
 
     private static void rejectNonFinite(RowBatch batch) {
         int row = batch.vectors().firstNonFiniteRow();
-        if (row >= 0) throw new LynseException(LynseError.invalid("vectors", "vectors[" + row + "] has a component that is not finite"));
+        if (row >= 0) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vectors", "vectors[" + row + "] has a component that is not finite"));
+        }
     }
 
-    /** Runs before any group is written, so that two concurrent first inserts cannot fix different dimensions in different groups. */
+    /**
+     * Runs before any group is written, so that two concurrent first inserts cannot fix different
+     * dimensions in different groups.
+     */
     private void fixDimension(CollectionImage collection, int dimension, Deadline deadline) {
         if (collection.dimension() == dimension) return;
         if (collection.dimension() != 0) {
-            throw new LynseException(LynseError.invalid("vectors", "Dimension mismatch: expected " + collection.dimension() + ", got " + dimension));
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vectors",
+                            "Dimension mismatch: expected "
+                                    + collection.dimension()
+                                    + ", got "
+                                    + dimension));
         }
-        WritePreparation.step(() -> authority.propose(new Command.FixDimension(collection.id(), dimension), deadline));
+        WritePreparation.step(
+                () ->
+                        authority.propose(
+                                new Command.FixDimension(collection.id(), dimension), deadline));
     }
 
     private static Ids toCompactIds(long[] ids) {

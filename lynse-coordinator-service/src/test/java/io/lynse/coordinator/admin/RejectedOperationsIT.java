@@ -25,13 +25,18 @@ import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
-import java.time.Duration;
-import java.util.List;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that unsafe commands are rejected without changing anything. The group has a primary, an in-sync replica and a stale replica. */
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Tests that unsafe commands are rejected without changing anything. The group has a primary, an
+ * in-sync replica and a stale replica.
+ */
 class RejectedOperationsIT {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
@@ -53,10 +58,21 @@ class RejectedOperationsIT {
     }
 
     private static InMemoryAuthority cluster(Durability durability) {
-        var group = new ShardGroupImage(SG0, new MemberImage(PRIMARY.uri(), new NodeId("node-1")), new Epoch(1), 1, List.of(
-                new ReplicaImage(new MemberImage(ACTIVE.uri(), new NodeId("node-2")), ReplicaState.ACTIVE),
-                new ReplicaImage(new MemberImage(STALE.uri(), new NodeId("node-3")), ReplicaState.STALE)));
-        return new InMemoryAuthority(ClusterImage.initial("cluster", 8, durability, List.of(group)));
+        var group =
+                new ShardGroupImage(
+                        SG0,
+                        new MemberImage(PRIMARY.uri(), new NodeId("node-1")),
+                        new Epoch(1),
+                        1,
+                        List.of(
+                                new ReplicaImage(
+                                        new MemberImage(ACTIVE.uri(), new NodeId("node-2")),
+                                        ReplicaState.ACTIVE),
+                                new ReplicaImage(
+                                        new MemberImage(STALE.uri(), new NodeId("node-3")),
+                                        ReplicaState.STALE)));
+        return new InMemoryAuthority(
+                ClusterImage.initial("cluster", 8, durability, List.of(group)));
     }
 
     @AfterEach
@@ -68,7 +84,9 @@ class RejectedOperationsIT {
     /** The replica may be the only one that can take over. */
     @Test
     void rejectsRebuildWithoutAWorkingPrimary() {
-        assertConflict(() -> replicaService().rebuild(SG0, ACTIVE, deadline()), "is not serving as the primary of shard group sg0");
+        assertConflict(
+                () -> replicaService().rebuild(SG0, ACTIVE, deadline()),
+                "is not serving as the primary of shard group sg0");
     }
 
     /** The replica may be the only member with the data that the primary lacks. */
@@ -77,15 +95,23 @@ class RejectedOperationsIT {
         sendAssignment(PRIMARY);
         sendAssignment(ACTIVE);
         primary.dataIntegrity(DataIntegrity.DAMAGED);
-        assertConflict(() -> replicaService().rebuild(SG0, ACTIVE, deadline()), "has no intact data to rebuild from");
+        assertConflict(
+                () -> replicaService().rebuild(SG0, ACTIVE, deadline()),
+                "has no intact data to rebuild from");
     }
 
     @Test
     void rejectsRebuildOfAnOutdatedOrUnresponsiveReplica() {
         sendAssignment(PRIMARY);
-        assertRejected(() -> replicaService().rebuild(SG0, ACTIVE, deadline()), LynseError.Unavailable.class, "has not joined the current epoch of shard group sg0");
+        assertRejected(
+                () -> replicaService().rebuild(SG0, ACTIVE, deadline()),
+                LynseError.Unavailable.class,
+                "has not joined the current epoch of shard group sg0");
         active.stop();
-        assertRejected(() -> replicaService().rebuild(SG0, ACTIVE, deadline()), LynseError.Unavailable.class, "does not respond: ");
+        assertRejected(
+                () -> replicaService().rebuild(SG0, ACTIVE, deadline()),
+                LynseError.Unavailable.class,
+                "does not respond: ");
     }
 
     @Test
@@ -93,40 +119,71 @@ class RejectedOperationsIT {
         authority = cluster(new Durability(true, 2));
         sendAssignment(PRIMARY);
         sendAssignment(ACTIVE);
-        assertConflict(() -> replicaService().rebuild(SG0, ACTIVE, deadline()), "min_active_members is 2");
-        assertConflict(() -> replicaService().markStale(SG0, ACTIVE, deadline()), "min_active_members is 2");
-        assertConflict(() -> replicaService().remove(SG0, ACTIVE, deadline()), "min_active_members is 2");
+        assertConflict(
+                () -> replicaService().rebuild(SG0, ACTIVE, deadline()), "min_active_members is 2");
+        assertConflict(
+                () -> replicaService().markStale(SG0, ACTIVE, deadline()),
+                "min_active_members is 2");
+        assertConflict(
+                () -> replicaService().remove(SG0, ACTIVE, deadline()), "min_active_members is 2");
     }
 
-    /** Otherwise no member could take over, and shutting down the removed node would leave the group with none. */
+    /**
+     * Otherwise no member could take over, and shutting down the removed node would leave the group
+     * with none.
+     */
     @Test
     void keepsReplicaIfThePrimaryIsUnresponsive() {
         primary.stop();
-        assertConflict(() -> replicaService().remove(SG0, ACTIVE, deadline()), "depend on in-sync members that do not respond (" + PRIMARY.uri());
+        assertConflict(
+                () -> replicaService().remove(SG0, ACTIVE, deadline()),
+                "depend on in-sync members that do not respond (" + PRIMARY.uri());
         assertConflict(() -> replicaService().markStale(SG0, ACTIVE, deadline()), "do not respond");
     }
 
     @Test
     void rejectsSwitchoverToAnIneligibleMember() {
-        var switchovers = new SwitchoverService(
-                authority, leadership, shards, new Switchover(authority, shards, new PromotionStats(), "http://c:7637"), Duration.ofSeconds(3));
-        assertConflict(() -> switchovers.run(SG0, STALE, deadline()), "it may lack acknowledged writes");
-        assertRejected(() -> switchovers.run(SG0, PRIMARY, deadline()), LynseError.Unavailable.class, "but is not serving");
+        var switchovers =
+                new SwitchoverService(
+                        authority,
+                        leadership,
+                        shards,
+                        new Switchover(authority, shards, new PromotionStats(), "http://c:7637"),
+                        Duration.ofSeconds(3));
+        assertConflict(
+                () -> switchovers.run(SG0, STALE, deadline()), "it may lack acknowledged writes");
+        assertRejected(
+                () -> switchovers.run(SG0, PRIMARY, deadline()),
+                LynseError.Unavailable.class,
+                "but is not serving");
     }
 
     @Test
     void rejectsMoveToADifferentNode() {
-        var moved = new AddressChangeService(authority, new LeaderCommands(authority, leadership), shards, new PromotionStats());
-        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, deadline()), "still responds at its old address: stop it first");
+        var moved =
+                new AddressChangeService(
+                        authority,
+                        new LeaderCommands(authority, leadership),
+                        shards,
+                        new PromotionStats());
+        assertConflict(
+                () -> moved.move(SG0, STALE, ELSEWHERE, deadline()),
+                "still responds at its old address: stop it first");
         stale.stop();
-        assertConflict(() -> moved.move(SG0, STALE, ELSEWHERE, deadline()), "node node-4 responds at " + ELSEWHERE + ", but is not");
-        assertRejected(() -> moved.move(SG0, ELSEWHERE, STALE, deadline()), LynseError.InvalidArgument.class, "is not a member");
+        assertConflict(
+                () -> moved.move(SG0, STALE, ELSEWHERE, deadline()),
+                "node node-4 responds at " + ELSEWHERE + ", but is not");
+        assertRejected(
+                () -> moved.move(SG0, ELSEWHERE, STALE, deadline()),
+                LynseError.InvalidArgument.class,
+                "is not a member");
     }
 
     @Test
     void rejectsReplicaFromAnotherCluster() {
         outsider.joinOtherCluster("other");
-        assertConflict(() -> replicaService().add(SG0, ELSEWHERE, deadline()), "belongs to cluster other");
+        assertConflict(
+                () -> replicaService().add(SG0, ELSEWHERE, deadline()), "belongs to cluster other");
     }
 
     private ReplicaService replicaService() {
@@ -134,16 +191,25 @@ class RejectedOperationsIT {
     }
 
     private void sendAssignment(NodeAddress node) {
-        shards.at(node.uri()).probe(new GroupAssignment(authority.image(), authority.image().group(SG0), "", List.of()), deadline());
+        shards.at(node.uri())
+                .probe(
+                        new GroupAssignment(
+                                authority.image(), authority.image().group(SG0), "", List.of()),
+                        deadline());
     }
 
     private void assertConflict(ThrowingCallable operation, String expectedMessage) {
         assertRejected(operation, LynseError.Conflict.class, expectedMessage);
     }
 
-    private void assertRejected(ThrowingCallable operation, Class<? extends LynseError> kind, String expectedMessage) {
+    private void assertRejected(
+            ThrowingCallable operation, Class<? extends LynseError> kind, String expectedMessage) {
         ClusterImage before = authority.image();
-        assertThatThrownBy(operation).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(kind)).hasMessageContaining(expectedMessage);
+        assertThatThrownBy(operation)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure -> assertThat(failure.error()).isInstanceOf(kind))
+                .hasMessageContaining(expectedMessage);
         assertThat(authority.image()).isEqualTo(before);
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.CoordinatorPeers;
@@ -45,6 +46,23 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -64,22 +82,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.zip.GZIPOutputStream;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Tests two coordinators with the real HTTP API, shared in-memory metadata and one shard node that is down. The fake {@code Databases} supports only creating and listing databases. */
+/**
+ * Tests two coordinators with the real HTTP API, shared in-memory metadata and one shard node that
+ * is down. The fake {@code Databases} supports only creating and listing databases.
+ */
 class CoordinatorsIT {
 
     private static final String API_KEY = "sesame";
@@ -87,9 +94,16 @@ class CoordinatorsIT {
     private static final String SHARD = "http://127.0.0.1:" + freePort();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final InMemoryAuthority metadata = new InMemoryAuthority(
-            ClusterConfigFile.parse(Path.of("cluster.json"), "{\"bucket_count\": 8, \"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}").firstImage("cluster"));
-    private static final Duration LEASE = Duration.ofSeconds(15); // the holder uses 80% of this, which must outlast any JVM pause
+    private final InMemoryAuthority metadata =
+            new InMemoryAuthority(
+                    ClusterConfigFile.parse(
+                                    Path.of("cluster.json"),
+                                    "{\"bucket_count\": 8, \"shard_groups\": [{\"primary\": \""
+                                            + SHARD
+                                            + "\"}]}")
+                            .firstImage("cluster"));
+    // The holder uses 80% of this, which must outlast any JVM pause.
+    private static final Duration LEASE = Duration.ofSeconds(15);
     private static volatile CountDownLatch listing = new CountDownLatch(0);
     private static volatile boolean entered;
 
@@ -104,7 +118,13 @@ class CoordinatorsIT {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
         leader = new Coordinator("c1", metadata, directory);
         standby = new Coordinator("c2", metadata, directory);
-        await().until(() -> leader.status().at("/role").asString().equals("leader") && standby.status().at("/role").asString().equals("standby"));
+        await().until(
+                        () ->
+                                leader.status().at("/role").asString().equals("leader")
+                                        && standby.status()
+                                                .at("/role")
+                                                .asString()
+                                                .equals("standby"));
     }
 
     @AfterEach
@@ -118,33 +138,53 @@ class CoordinatorsIT {
         for (Coordinator coordinator : List.of(leader, standby)) {
             JsonNode status = coordinator.status();
             assertThat(status.at("/lease_enabled").asBoolean()).isTrue();
-            assertThat(status.at("/leader/format").asString()).isEqualTo("lynsedb-coordinator-lease");
+            assertThat(status.at("/leader/format").asString())
+                    .isEqualTo("lynsedb-coordinator-lease");
             assertThat(status.at("/leader/leader_id").asString()).isEqualTo("c1");
             assertThat(status.at("/leader/leader_uri").asString()).isEqualTo(leader.uri);
             assertThat(status.at("/leader/lease_epoch").asInt()).isOne();
-            assertThat(status.at("/leader/expires_at").asDouble() - status.at("/leader/updated_at").asDouble()).isCloseTo(LEASE.toSeconds(), within(0.01));
+            assertThat(
+                            status.at("/leader/expires_at").asDouble()
+                                    - status.at("/leader/updated_at").asDouble())
+                    .isCloseTo(LEASE.toSeconds(), within(0.01));
         }
-        assertThat(standby.status().at("/other_coordinators/0/uri").asString()).isEqualTo(leader.uri);
+        assertThat(standby.status().at("/other_coordinators/0/uri").asString())
+                .isEqualTo(leader.uri);
     }
 
     @Test
     void standbyForwardsControlRequests() {
-        HttpResponse<String> response = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+        HttpResponse<String> response =
+                standby.post(
+                        "/create_database",
+                        "{\"database_name\": \"db\"}",
+                        "Authorization",
+                        "Bearer " + API_KEY);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         assertThat(metadata.image().databases()).containsExactly("db");
-        assertThat(metadata.commands()).contains(new Command.UnderLease(metadata.image().lease().epoch(), new Command.CreateDatabase("db")));
+        assertThat(metadata.commands())
+                .contains(
+                        new Command.UnderLease(
+                                metadata.image().lease().epoch(),
+                                new Command.CreateDatabase("db")));
     }
 
     @Test
     void aStandbyForwardsUnusualRequestsAndRejectsInvalidOnes() throws IOException {
         String longUrl = "/create_database?padding=" + "x".repeat(100_000);
-        assertThat(standby.postGzip(longUrl, gzip("{\"database_name\": \"db\"}")).statusCode()).isEqualTo(200);
+        assertThat(standby.postGzip(longUrl, gzip("{\"database_name\": \"db\"}")).statusCode())
+                .isEqualTo(200);
         assertThat(metadata.image().databases()).containsExactly("db");
 
         assertThat(standby.postGzip("/create_database", new byte[20]).statusCode()).isEqualTo(400);
-        assertThat(standby.postGzip("/create_database", gzip(" ".repeat(2 << 20))).statusCode()).isEqualTo(413);
-        HttpResponse<String> surrogate = standby.postGzip("/update_description",
-                gzip("{\"database_name\": \"db\", \"collection_name\": \"c\", \"description\": \"\\ud83d\"}"));
+        assertThat(standby.postGzip("/create_database", gzip(" ".repeat(2 << 20))).statusCode())
+                .isEqualTo(413);
+        HttpResponse<String> surrogate =
+                standby.postGzip(
+                        "/update_description",
+                        gzip(
+                                "{\"database_name\": \"db\", \"collection_name\": \"c\","
+                                        + " \"description\": \"\\ud83d\"}"));
         assertThat(surrogate.statusCode()).isEqualTo(400);
         assertThat(surrogate.body()).contains("description must be valid Unicode");
 
@@ -165,18 +205,31 @@ class CoordinatorsIT {
         try (var connection = new Socket("127.0.0.1", port)) {
             assertThat(createDatabase(connection, "", "before")).startsWith("HTTP/1.1 200");
             stopping = Thread.ofVirtual().start(leader::close);
-            await().until(() -> TcpProbe.isRefused("127.0.0.1", port) && standby.status().at("/leads").asBoolean());
-            assertThat(createDatabase(connection, "", "during")).startsWith("HTTP/1.1 200").contains("Connection: close");
+            await().until(
+                            () ->
+                                    TcpProbe.isRefused("127.0.0.1", port)
+                                            && standby.status().at("/leads").asBoolean());
+            assertThat(createDatabase(connection, "", "during"))
+                    .startsWith("HTTP/1.1 200")
+                    .contains("Connection: close");
         }
         stopping.join();
         assertThat(metadata.image().databases()).containsExactlyInAnyOrder("before", "during");
     }
 
     /** Returns the status line and headers of the response. The Host header has an underscore. */
-    private static String createDatabase(Socket connection, String query, String name) throws IOException {
+    private static String createDatabase(Socket connection, String query, String name)
+            throws IOException {
         String body = "{\"database_name\": \"" + name + "\"}";
-        String request = "POST /create_database" + query + " HTTP/1.1\r\nHost: vector_db\r\nAuthorization: Bearer " + API_KEY
-                + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        String request =
+                "POST /create_database"
+                        + query
+                        + " HTTP/1.1\r\nHost: vector_db\r\nAuthorization: Bearer "
+                        + API_KEY
+                        + "\r\nContent-Type: application/json\r\nContent-Length: "
+                        + body.length()
+                        + "\r\n\r\n"
+                        + body;
         connection.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -184,7 +237,9 @@ class CoordinatorsIT {
             assertThat(next).as("the connection was closed after: %s", head).isNotNegative();
             head.append((char) next);
         }
-        int length = Integer.parseInt(head.toString().replaceAll("(?s).*Content-Length: ([0-9]+).*", "$1"));
+        int length =
+                Integer.parseInt(
+                        head.toString().replaceAll("(?s).*Content-Length: ([0-9]+).*", "$1"));
         connection.getInputStream().skipNBytes(length);
         return head.toString();
     }
@@ -201,40 +256,71 @@ class CoordinatorsIT {
     @Test
     void laggingStandbyWaitsForItsImageBeforeResponding() {
         var late = new LaggingAuthority(metadata, Duration.ofMillis(300));
-        try (late; var c3 = new Coordinator("c3", late, directory)) {
+        try (late;
+                var c3 = new Coordinator("c3", late, directory)) {
             await().until(() -> c3.status().at("/leader/leader_uri").asString().equals(leader.uri));
-            HttpResponse<String> response = c3.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+            HttpResponse<String> response =
+                    c3.post(
+                            "/create_database",
+                            "{\"database_name\": \"db\"}",
+                            "Authorization",
+                            "Bearer " + API_KEY);
             var visible = late.image().databases();
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
             assertThat(visible).containsExactly("db");
-            assertThat(response.body()).isEqualTo(leader.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY).body());
+            assertThat(response.body())
+                    .isEqualTo(
+                            leader.post(
+                                            "/create_database",
+                                            "{\"database_name\": \"db\"}",
+                                            "Authorization",
+                                            "Bearer " + API_KEY)
+                                    .body());
         }
     }
 
     @Test
     void relaysTheLeadersErrorUnchanged() {
         String wrong = "{\"database_name\": \"no such / name\"}";
-        HttpResponse<String> direct = leader.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
-        HttpResponse<String> forwarded = standby.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
+        HttpResponse<String> direct =
+                leader.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
+        HttpResponse<String> forwarded =
+                standby.post("/create_database", wrong, "Authorization", "Bearer " + API_KEY);
         assertThat(direct.statusCode()).isEqualTo(400);
         assertThat(forwarded.statusCode()).isEqualTo(400);
         assertThat(forwarded.body()).isEqualTo(direct.body());
-        assertThat(forwarded.headers().firstValue("Content-Type")).isEqualTo(direct.headers().firstValue("Content-Type"));
+        assertThat(forwarded.headers().firstValue("Content-Type"))
+                .isEqualTo(direct.headers().firstValue("Content-Type"));
     }
 
     @Test
     void doesNotForwardARequestTwice() {
-        HttpResponse<String> response = standby.post(
-                "/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY, ForwardPolicy.PROXIED, "1");
+        HttpResponse<String> response =
+                standby.post(
+                        "/create_database",
+                        "{\"database_name\": \"db\"}",
+                        "Authorization",
+                        "Bearer " + API_KEY,
+                        ForwardPolicy.PROXIED,
+                        "1");
         assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString()).isEqualTo("coordinator is standby and cannot proxy this request");
+        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString())
+                .isEqualTo("coordinator is standby and cannot proxy this request");
         assertThat(response.headers().firstValue("Retry-After")).contains("1");
     }
 
     @Test
     void doesNotForwardUnauthenticatedRequests() {
-        assertThat(standby.post("/create_database", "{\"database_name\": \"db\"}").statusCode()).isEqualTo(401);
-        assertThat(standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer wrong").statusCode()).isEqualTo(401);
+        assertThat(standby.post("/create_database", "{\"database_name\": \"db\"}").statusCode())
+                .isEqualTo(401);
+        assertThat(
+                        standby.post(
+                                        "/create_database",
+                                        "{\"database_name\": \"db\"}",
+                                        "Authorization",
+                                        "Bearer wrong")
+                                .statusCode())
+                .isEqualTo(401);
         assertThat(metadata.image().databases()).isEmpty();
     }
 
@@ -252,12 +338,20 @@ class CoordinatorsIT {
     /** Returns how long the rejected request took. */
     private Duration assertRejectedWithoutALeader() {
         metadata.setUnavailable(true);
-        // The leader considers its lease expired before the standby does. In between, the standby forwards requests that the leader rejects.
-        await().atMost(Duration.ofSeconds(60)).until(() -> !leader.status().at("/leads").asBoolean());
+        // The leader considers its lease expired before the standby does. In between, the standby
+        // forwards requests that the leader rejects.
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !leader.status().at("/leads").asBoolean());
         long before = System.nanoTime();
-        HttpResponse<String> response = standby.post("/create_database", "{\"database_name\": \"db\"}", "Authorization", "Bearer " + API_KEY);
+        HttpResponse<String> response =
+                standby.post(
+                        "/create_database",
+                        "{\"database_name\": \"db\"}",
+                        "Authorization",
+                        "Bearer " + API_KEY);
         assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString()).startsWith("no active coordinator leader is available");
+        assertThat(JsonMapper.shared().readTree(response.body()).at("/error").asString())
+                .startsWith("no active coordinator leader is available");
         return Duration.ofNanos(System.nanoTime() - before);
     }
 
@@ -267,8 +361,12 @@ class CoordinatorsIT {
         await().until(() -> standby.status().at("/role").asString().equals("single"));
         assertThat(standby.status().at("/leads").asBoolean()).isTrue();
         assertThat(metadata.image().lease().epoch().value()).isEqualTo(2);
-        assertThat(metadata.image().coordinators().keySet()).extracting(LeaseImage.Holder::coordinator).containsExactly("c2");
-        assertThat(metadata.commands()).as("the lease was released, not left to expire").hasAtLeastOneElementOfType(Command.ReleaseLease.class);
+        assertThat(metadata.image().coordinators().keySet())
+                .extracting(LeaseImage.Holder::coordinator)
+                .containsExactly("c2");
+        assertThat(metadata.commands())
+                .as("the lease was released, not left to expire")
+                .hasAtLeastOneElementOfType(Command.ReleaseLease.class);
     }
 
     /** The duplicate has the same id but its own cache file. */
@@ -281,8 +379,23 @@ class CoordinatorsIT {
         logger.addAppender(appender);
         try (var duplicate = new Coordinator("c2", metadata, directory.resolve("twin"))) {
             await().untilAsserted(
-                    () -> assertThat(duplicate.status().at("/warning").asString("")).contains("another process with coordinator id c2", standby.uri, "--coordinator-id"));
-            await().until(() -> appender.list.stream().anyMatch(event -> event.getMessage().startsWith("another process with this --coordinator-id is running")));
+                            () ->
+                                    assertThat(duplicate.status().at("/warning").asString(""))
+                                            .contains(
+                                                    "another process with coordinator id c2",
+                                                    standby.uri,
+                                                    "--coordinator-id"));
+            await().until(
+                            () ->
+                                    appender.list.stream()
+                                            .anyMatch(
+                                                    event ->
+                                                            event.getMessage()
+                                                                    .startsWith(
+                                                                            "another process with"
+                                                                                + " this"
+                                                                                + " --coordinator-id"
+                                                                                + " is running")));
             assertThat(standby.status().has("warning")).isFalse();
             leader.close();
             await().until(() -> standby.status().at("/leads").asBoolean());
@@ -292,7 +405,10 @@ class CoordinatorsIT {
         }
     }
 
-    /** The lease release is lost, as after a kill. The cache file identifies the previous process as this one's predecessor. */
+    /**
+     * The lease release is lost, as after a kill. The cache file identifies the previous process as
+     * this one's predecessor.
+     */
     @Test
     void restartAfterKillIsNotMistakenForADuplicate() {
         standby.close();
@@ -326,25 +442,54 @@ class CoordinatorsIT {
 
     // Messages between coordinators
 
-    /** The leader cannot reach the shard node. The message claims that the other coordinator can. */
+    /**
+     * The leader cannot reach the shard node. The message claims that the other coordinator can.
+     */
     @Test
     void peerRouteRequiresTheCoordinatorKey() throws InterruptedException {
         String reached = "{\"group\": \"sg0\", \"kind\": \"reached\", \"uri\": \"" + SHARD + "\"}";
         String authorized = "Bearer " + API_KEY;
         assertThat(leader.post(HttpPeers.PATH, reached).statusCode()).isEqualTo(401);
-        assertThat(leader.post(HttpPeers.PATH, reached, "Authorization", authorized).statusCode()).isEqualTo(401);
-        assertThat(leader.post(HttpPeers.PATH, reached, "Authorization", authorized, CoordinatorKeys.HEADER, API_KEY).statusCode()).isEqualTo(401);
+        assertThat(leader.post(HttpPeers.PATH, reached, "Authorization", authorized).statusCode())
+                .isEqualTo(401);
+        assertThat(
+                        leader.post(
+                                        HttpPeers.PATH,
+                                        reached,
+                                        "Authorization",
+                                        authorized,
+                                        CoordinatorKeys.HEADER,
+                                        API_KEY)
+                                .statusCode())
+                .isEqualTo(401);
         assertThat(metadata.image().lease().epoch().value()).isOne();
-        await().until(() -> {
-            assertThat(leader.post(HttpPeers.PATH, reached, "Authorization", authorized, CoordinatorKeys.HEADER, SHARD_KEY).statusCode()).isEqualTo(204);
-            return metadata.image().lease().epoch().value() == 2;
-        });
+        await().until(
+                        () -> {
+                            assertThat(
+                                            leader.post(
+                                                            HttpPeers.PATH,
+                                                            reached,
+                                                            "Authorization",
+                                                            authorized,
+                                                            CoordinatorKeys.HEADER,
+                                                            SHARD_KEY)
+                                                    .statusCode())
+                                    .isEqualTo(204);
+                            return metadata.image().lease().epoch().value() == 2;
+                        });
         await().until(() -> standby.status().at("/role").asString().equals("leader"));
     }
 
     @Test
     void rejectsMalformedPeerMessage() {
-        HttpResponse<String> response = leader.post(HttpPeers.PATH, "{\"group\": \"sg0\"}", "Authorization", "Bearer " + API_KEY, CoordinatorKeys.HEADER, SHARD_KEY);
+        HttpResponse<String> response =
+                leader.post(
+                        HttpPeers.PATH,
+                        "{\"group\": \"sg0\"}",
+                        "Authorization",
+                        "Bearer " + API_KEY,
+                        CoordinatorKeys.HEADER,
+                        SHARD_KEY);
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains("kind");
     }
@@ -371,14 +516,38 @@ class CoordinatorsIT {
         Coordinator(String id, MetadataAuthority metadata, Path directory, Duration drainTimeout) {
             int port = freePort();
             uri = "http://127.0.0.1:" + port;
-            var cluster = ClusterConfigFile.parse(Path.of("cluster.json"), "{\"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}");
-            var settings = new CoordinatorSettings(cluster, directory.resolve(id), ApiKeys.of(SHARD_KEY), id, uri, LEASE, cluster.inferredOwners(), Duration.ofSeconds(5));
-            var application = HttpApi.application(Wiring.class, Map.of("server.port", port, "lynse.http.api-key", API_KEY,
-                    "lynse.http.json-limit", "1MB", "lynse.http.drain-timeout", drainTimeout.toMillis() + "ms"));
-            application.addInitializers(starting -> {
-                starting.getBeanFactory().registerSingleton("coordinatorSettings", settings);
-                starting.getBeanFactory().registerSingleton("authority", metadata);
-            });
+            var cluster =
+                    ClusterConfigFile.parse(
+                            Path.of("cluster.json"),
+                            "{\"shard_groups\": [{\"primary\": \"" + SHARD + "\"}]}");
+            var settings =
+                    new CoordinatorSettings(
+                            cluster,
+                            directory.resolve(id),
+                            ApiKeys.of(SHARD_KEY),
+                            id,
+                            uri,
+                            LEASE,
+                            cluster.inferredOwners(),
+                            Duration.ofSeconds(5));
+            var application =
+                    HttpApi.application(
+                            Wiring.class,
+                            Map.of(
+                                    "server.port",
+                                    port,
+                                    "lynse.http.api-key",
+                                    API_KEY,
+                                    "lynse.http.json-limit",
+                                    "1MB",
+                                    "lynse.http.drain-timeout",
+                                    drainTimeout.toMillis() + "ms"));
+            application.addInitializers(
+                    starting -> {
+                        starting.getBeanFactory()
+                                .registerSingleton("coordinatorSettings", settings);
+                        starting.getBeanFactory().registerSingleton("authority", metadata);
+                    });
             context = application.run();
         }
 
@@ -391,12 +560,22 @@ class CoordinatorsIT {
         }
 
         HttpResponse<String> post(String path, String body, String... headers) {
-            return send(request(path, headers).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)));
+            return send(
+                    request(path, headers)
+                            .header("Content-Type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString(body)));
         }
 
         HttpResponse<String> postGzip(String path, byte[] body) {
-            return send(request(path, "Authorization", "Bearer " + API_KEY, "Content-Type", "application/json")
-                    .header("Content-Encoding", "gzip").POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+            return send(
+                    request(
+                                    path,
+                                    "Authorization",
+                                    "Bearer " + API_KEY,
+                                    "Content-Type",
+                                    "application/json")
+                            .header("Content-Encoding", "gzip")
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(body)));
         }
 
         private HttpRequest.Builder request(String path, String... headers) {
@@ -434,19 +613,51 @@ class CoordinatorsIT {
         }
 
         @Bean(initMethod = "start")
-        MonitorScheduler monitorScheduler(MetadataAuthority authority, LeaseController lease, CoordinatorPeers peers, ClusterHealth health, CoordinatorSettings settings) {
+        MonitorScheduler monitorScheduler(
+                MetadataAuthority authority,
+                LeaseController lease,
+                CoordinatorPeers peers,
+                ClusterHealth health,
+                CoordinatorSettings settings) {
             ShardClients shards = ShardClients.overNetwork(SHARD_KEY, Tls.NONE);
             var promotions = new PromotionStats();
-            var monitorContext = new MonitorContext(authority, lease, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, settings.coordinatorUri()), promotions, health,
-                    new HybridClock(System::currentTimeMillis), new PendingAlarms(health), settings.coordinatorUri(), Duration.ofMillis(200));
-            return new MonitorScheduler(monitorContext, NodeBreaker.registry(2), _ -> {}, new GroupMonitorCore.Settings(Duration.ofMillis(100), true));
+            var monitorContext =
+                    new MonitorContext(
+                            authority,
+                            lease,
+                            peers,
+                            NodeProbe.over(shards, Tls.NONE),
+                            new Switchover(
+                                    authority, shards, promotions, settings.coordinatorUri()),
+                            promotions,
+                            health,
+                            new HybridClock(System::currentTimeMillis),
+                            new PendingAlarms(health),
+                            settings.coordinatorUri(),
+                            Duration.ofMillis(200));
+            return new MonitorScheduler(
+                    monitorContext,
+                    NodeBreaker.registry(2),
+                    _ -> {},
+                    new GroupMonitorCore.Settings(Duration.ofMillis(100), true));
         }
 
         @Bean
-        ClusterController clusterController(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health, LeaseController lease) {
-            var noOwners = new OwnerController(authority::image, List.of(), List.of(), _ -> {
-                throw new UnsupportedOperationException("there are none");
-            }, Optional::empty, Duration.ofDays(1));
+        ClusterController clusterController(
+                CoordinatorSettings settings,
+                MetadataAuthority authority,
+                ClusterHealth health,
+                LeaseController lease) {
+            var noOwners =
+                    new OwnerController(
+                            authority::image,
+                            List.of(),
+                            List.of(),
+                            _ -> {
+                                throw new UnsupportedOperationException("there are none");
+                            },
+                            Optional::empty,
+                            Duration.ofDays(1));
             return new ClusterController(settings, authority, health, lease, noOwners);
         }
 
@@ -457,18 +668,22 @@ class CoordinatorsIT {
 
         @Bean
         Backend backend(LeaderCommands commands) {
-            InvocationHandler handler = (_, method, arguments) -> {
-                switch (method.getName()) {
-                    case "createDatabase" -> commands.propose(new Command.CreateDatabase((String) arguments[0]), (Deadline) arguments[2]);
-                    case "listDatabases" -> {
-                        entered = true;
-                        listing.await();
-                        return List.of();
-                    }
-                    default -> throw new UnsupportedOperationException(method.toString());
-                }
-                return null;
-            };
+            InvocationHandler handler =
+                    (_, method, arguments) -> {
+                        switch (method.getName()) {
+                            case "createDatabase" ->
+                                    commands.propose(
+                                            new Command.CreateDatabase((String) arguments[0]),
+                                            (Deadline) arguments[2]);
+                            case "listDatabases" -> {
+                                entered = true;
+                                listing.await();
+                                return List.of();
+                            }
+                            default -> throw new UnsupportedOperationException(method.toString());
+                        }
+                        return null;
+                    };
             return new Backend(
                     proxy(CatalogOperations.class, handler),
                     proxy(WriteOperations.class, handler),
@@ -478,7 +693,8 @@ class CoordinatorsIT {
         }
 
         private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-            return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+            return type.cast(
+                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
         }
     }
 }

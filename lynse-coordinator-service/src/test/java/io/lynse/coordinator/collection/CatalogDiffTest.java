@@ -22,14 +22,16 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 class CatalogDiffTest {
 
@@ -37,54 +39,119 @@ class CatalogDiffTest {
     static final CollectionName DOCS = new CollectionName("db", "docs");
     static final CollectionName MORE = new CollectionName("db", "more");
 
-    // The metadata has database db with docs (id 1, FLAT-IP, a description) and more (id 2, no index). Ids 3 to 9 belonged to dropped collections.
+    // The metadata has database db with docs (id 1, FLAT-IP, a description) and more (id 2, no
+    // index). Ids 3 to 9 belonged to dropped collections.
     static final ClusterImage IMAGE = buildImage();
 
-    static final List<Arguments> TABLE = List.of(
-            arguments("catalog already matches", catalog(List.of("db"), docs("FLAT-IP", "texts"), more()), List.of()),
-            arguments("a fresh node", catalog(List.of()), List.of(new CatalogRepair.CreateDatabase("db"), create(DOCS), create(MORE))),
-            arguments("missed a collection create", catalog(List.of("db"), more()), List.of(create(DOCS))),
-            arguments("missed a collection drop", catalog(List.of("db"), docs("FLAT-IP", "texts"), more(), info(7, "old", null, null)),
-                    List.of(new CatalogRepair.Drop(new CollectionId(7)))),
-            arguments("name reused by a new collection", catalog(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
-                    List.of(new CatalogRepair.Drop(new CollectionId(9)), create(DOCS))),
-            arguments("missed a database drop", catalog(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()), List.of(new CatalogRepair.DropDatabase("gone", 10))),
-            arguments("missed an index change", catalog(List.of("db"), docs("HNSW-L2", "texts"), more()), List.of(new CatalogRepair.SetIndex(image(DOCS)))),
-            arguments("missed an index removal", catalog(List.of("db"), docs("FLAT-IP", "texts"), info(2, "more", "HNSW-L2", null)),
-                    List.of(new CatalogRepair.SetIndex(image(MORE)))),
-            arguments("missed a description change", catalog(List.of("db"), docs("FLAT-IP", "old texts"), more()),
-                    List.of(new CatalogRepair.SetDescription(image(DOCS), "texts"))));
+    static final List<Arguments> TABLE =
+            List.of(
+                    arguments(
+                            "catalog already matches",
+                            catalog(List.of("db"), docs("FLAT-IP", "texts"), more()),
+                            List.of()),
+                    arguments(
+                            "a fresh node",
+                            catalog(List.of()),
+                            List.of(
+                                    new CatalogRepair.CreateDatabase("db"),
+                                    create(DOCS),
+                                    create(MORE))),
+                    arguments(
+                            "missed a collection create",
+                            catalog(List.of("db"), more()),
+                            List.of(create(DOCS))),
+                    arguments(
+                            "missed a collection drop",
+                            catalog(
+                                    List.of("db"),
+                                    docs("FLAT-IP", "texts"),
+                                    more(),
+                                    info(7, "old", null, null)),
+                            List.of(new CatalogRepair.Drop(new CollectionId(7)))),
+                    arguments(
+                            "name reused by a new collection",
+                            catalog(List.of("db"), info(9, "docs", "FLAT-IP", "texts"), more()),
+                            List.of(new CatalogRepair.Drop(new CollectionId(9)), create(DOCS))),
+                    arguments(
+                            "missed a database drop",
+                            catalog(List.of("db", "gone"), docs("FLAT-IP", "texts"), more()),
+                            List.of(new CatalogRepair.DropDatabase("gone", 10))),
+                    arguments(
+                            "missed an index change",
+                            catalog(List.of("db"), docs("HNSW-L2", "texts"), more()),
+                            List.of(new CatalogRepair.SetIndex(image(DOCS)))),
+                    arguments(
+                            "missed an index removal",
+                            catalog(
+                                    List.of("db"),
+                                    docs("FLAT-IP", "texts"),
+                                    info(2, "more", "HNSW-L2", null)),
+                            List.of(new CatalogRepair.SetIndex(image(MORE)))),
+                    arguments(
+                            "missed a description change",
+                            catalog(List.of("db"), docs("FLAT-IP", "old texts"), more()),
+                            List.of(new CatalogRepair.SetDescription(image(DOCS), "texts"))));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
     void computesRepairs(String when, GroupCatalog actual, List<CatalogRepair> repairs) {
-        assertThat(CatalogDiff.between(IMAGE, SG0, actual)).isEqualTo(new Comparison.Differs(repairs));
+        assertThat(CatalogDiff.between(IMAGE, SG0, actual))
+                .isEqualTo(new Comparison.Differs(repairs));
     }
 
     @Test
     void comparesTheParametersOfAnIndexToo() {
         var hnsw = IndexMode.parse("HNSW-L2").orElseThrow();
-        ClusterImage image = apply(IMAGE, new Command.SetIndex(new CollectionId(1), hnsw, "{\"m\":32,\"ef_search\":50}"));
-        CatalogRepair repair = new CatalogRepair.SetIndex(Objects.requireNonNull(image.collection(DOCS)));
+        ClusterImage image =
+                apply(
+                        IMAGE,
+                        new Command.SetIndex(
+                                new CollectionId(1), hnsw, "{\"m\":32,\"ef_search\":50}"));
+        CatalogRepair repair =
+                new CatalogRepair.SetIndex(Objects.requireNonNull(image.collection(DOCS)));
         List<CollectionInfo> actual = List.of(docs("HNSW-L2", "texts"), more());
 
-        var same = Map.of(new CollectionId(1), IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 32)));
-        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, same))).isEqualTo(new Comparison.Differs(List.of()));
-        var other = Map.of(new CollectionId(1), IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 16)));
-        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, other))).isEqualTo(new Comparison.Differs(List.of(repair)));
+        var same =
+                Map.of(
+                        new CollectionId(1),
+                        IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 32)));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, same)))
+                .isEqualTo(new Comparison.Differs(List.of()));
+        var other =
+                Map.of(
+                        new CollectionId(1),
+                        IndexParameters.of(hnsw, Map.of("ef_search", 50, "m", 16)));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, other)))
+                .isEqualTo(new Comparison.Differs(List.of(repair)));
         var none = Map.of(new CollectionId(1), IndexParameters.NONE);
-        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, none))).isEqualTo(new Comparison.Differs(List.of(repair)));
-        // If missing parameters counted as a difference, a node that does not report them would be repaired forever.
-        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, Map.of()))).isEqualTo(new Comparison.Differs(List.of()));
+        assertThat(CatalogDiff.between(image, SG0, new GroupCatalog(List.of("db"), actual, none)))
+                .isEqualTo(new Comparison.Differs(List.of(repair)));
+        // If missing parameters counted as a difference, a node that does not report them would be
+        // repaired forever.
+        assertThat(
+                        CatalogDiff.between(
+                                image, SG0, new GroupCatalog(List.of("db"), actual, Map.of())))
+                .isEqualTo(new Comparison.Differs(List.of()));
     }
 
-    /** After a metadata restore, treating unknown collections as dropped would delete acknowledged rows. */
+    /**
+     * After a metadata restore, treating unknown collections as dropped would delete acknowledged
+     * rows.
+     */
     @Test
     void changesNothingIfTheMetadataIsOlder() {
-        GroupCatalog actual = catalog(List.of("db", "later"), info(12, "newest", null, null), docs("FLAT-IP", "texts"), info(7, "old", null, null), info(10, "newer", null, null));
+        GroupCatalog actual =
+                catalog(
+                        List.of("db", "later"),
+                        info(12, "newest", null, null),
+                        docs("FLAT-IP", "texts"),
+                        info(7, "old", null, null),
+                        info(10, "newer", null, null));
 
         assertThat(CatalogDiff.between(IMAGE, SG0, actual))
-                .isEqualTo(new Comparison.MetadataIsOlder(List.of(new CollectionId(10), new CollectionId(12))));
+                .isEqualTo(
+                        new Comparison.MetadataIsOlder(
+                                List.of(new CollectionId(10), new CollectionId(12))));
     }
 
     private static GroupCatalog catalog(List<String> databases, CollectionInfo... collections) {
@@ -99,9 +166,14 @@ class CatalogDiffTest {
         return info(2, "more", null, null);
     }
 
-    private static CollectionInfo info(long id, String name, @Nullable String mode, @Nullable String description) {
+    private static CollectionInfo info(
+            long id, String name, @Nullable String mode, @Nullable String description) {
         return new CollectionInfo(
-                new CollectionId(id), new CollectionName("db", name), 4, ElementType.FLOAT32, description,
+                new CollectionId(id),
+                new CollectionName("db", name),
+                4,
+                ElementType.FLOAT32,
+                description,
                 mode == null ? null : IndexMode.parse(mode).orElseThrow());
     }
 
@@ -114,24 +186,46 @@ class CatalogDiffTest {
     }
 
     private static ClusterImage buildImage() {
-        ClusterImage image = ClusterImage.initial("c", 4, Durability.DEFAULT, List.of(
-                new ShardGroupImage(SG0, new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())));
-        for (Command command : List.of(
-                new Command.CreateDatabase("db"),
-                new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, "texts"), IndexMode.DEFAULT),
-                new Command.DeclareCollection(MORE, new CollectionSpec(4, ElementType.FLOAT32, null), null))) {
+        ClusterImage image =
+                ClusterImage.initial(
+                        "c",
+                        4,
+                        Durability.DEFAULT,
+                        List.of(
+                                new ShardGroupImage(
+                                        SG0,
+                                        new MemberImage("http://a:1", null),
+                                        new Epoch(1),
+                                        1,
+                                        List.of())));
+        for (Command command :
+                List.of(
+                        new Command.CreateDatabase("db"),
+                        new Command.DeclareCollection(
+                                DOCS,
+                                new CollectionSpec(4, ElementType.FLOAT32, "texts"),
+                                IndexMode.DEFAULT),
+                        new Command.DeclareCollection(
+                                MORE, new CollectionSpec(4, ElementType.FLOAT32, null), null))) {
             image = apply(image, command);
         }
         var gone = new CollectionName("db", "gone");
         while (image.nextCollectionId() < 10) {
-            image = apply(image, new Command.DeclareCollection(gone, new CollectionSpec(4, ElementType.FLOAT32, null), null));
+            image =
+                    apply(
+                            image,
+                            new Command.DeclareCollection(
+                                    gone, new CollectionSpec(4, ElementType.FLOAT32, null), null));
             image = apply(image, new Command.DropCollection(gone));
         }
         return image;
     }
 
     private static ClusterImage apply(ClusterImage image, Command command) {
-        for (MetadataRecord record : ((Decision.Accepted) Decision.decide(image, command)).records()) image = image.apply(record);
+        for (MetadataRecord record :
+                ((Decision.Accepted) Decision.decide(image, command)).records()) {
+            image = image.apply(record);
+        }
         return image;
     }
 }

@@ -30,6 +30,9 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.index.IndexMode;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +41,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 
 /** Tests the coordinator with two healthy fake shard nodes, using valid and invalid requests. */
 class ClusterDatabasesIT extends TwoGroupTestBase {
@@ -60,36 +62,98 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         assertThat(before.dimension()).isZero();
         add(Ids.of(7), List.of(new float[] {1, 2}));
         var query = new Query(new float[] {1, 1}, new Query.Options(3, false, 0));
-        var late = new SearchService(cluster.groups).search(before, query, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
+        var late =
+                new SearchService(cluster.groups)
+                        .search(
+                                before,
+                                query,
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
         assertThat(late.results().getFirst().ids()).isEqualTo(Ids.of(7));
     }
 
     @Test
     void rowsArePartitionedSearchedAndReadInInsertionOrder() {
         long[] ids = LongStream.range(0, 100).map(i -> 99 - i).toArray();
-        assertThat(add(Ids.of(ids), IntStream.range(0, 100).mapToObj(i -> new float[] {1, i}).toList())).isEqualTo(Ids.of(ids));
+        assertThat(
+                        add(
+                                Ids.of(ids),
+                                IntStream.range(0, 100).mapToObj(i -> new float[] {1, i}).toList()))
+                .isEqualTo(Ids.of(ids));
         assertThat(cluster.a.rows(cluster.id(DOCS))).isPositive();
-        assertThat(cluster.b.rows(cluster.id(DOCS))).isEqualTo(100 - cluster.a.rows(cluster.id(DOCS)));
+        assertThat(cluster.b.rows(cluster.id(DOCS)))
+                .isEqualTo(100 - cluster.a.rows(cluster.id(DOCS)));
 
-        Hits hits = cluster.backend.search().search(DOCS, new Query(new float[] {0, 1}, new Query.Options(3, true, 0)), RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits();
-        assertThat(hits.ids()).isEqualTo(Ids.of(0, 1, 2)); // ids count down while the second component counts up
+        Hits hits =
+                cluster.backend
+                        .search()
+                        .search(
+                                DOCS,
+                                new Query(new float[] {0, 1}, new Query.Options(3, true, 0)),
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline())
+                        .hits();
+        // Ids count down while the second component counts up.
+        assertThat(hits.ids()).isEqualTo(Ids.of(0, 1, 2));
         assertThat(hits.scores()).containsExactly(99, 98, 97);
-        assertThat(Objects.requireNonNull(hits.fields().get(0)).toMap()).isEqualTo(Map.of("n", 99L));
+        assertThat(Objects.requireNonNull(hits.fields().get(0)).toMap())
+                .isEqualTo(Map.of("n", 99L));
 
-        Rows head = cluster.backend.reads().read(DOCS, new RowSelection.Head(4), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
+        Rows head =
+                cluster.backend
+                        .reads()
+                        .read(
+                                DOCS,
+                                new RowSelection.Head(4),
+                                true,
+                                true,
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
         assertThat(head.ids()).isEqualTo(Ids.of(99, 98, 97, 96));
         assertThat(head.vectors().row(3)).containsExactly(1, 3);
-        Rows tail = cluster.backend.reads().read(DOCS, new RowSelection.Tail(2), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
+        Rows tail =
+                cluster.backend
+                        .reads()
+                        .read(
+                                DOCS,
+                                new RowSelection.Tail(2),
+                                false,
+                                false,
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
         assertThat(tail.ids()).isEqualTo(Ids.of(1, 0));
-        Rows byId = cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(7, 3, 7)), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
+        Rows byId =
+                cluster.backend
+                        .reads()
+                        .read(
+                                DOCS,
+                                new RowSelection.ById(Ids.of(7, 3, 7)),
+                                true,
+                                true,
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
         assertThat(byId.ids()).isEqualTo(Ids.of(7, 3, 7));
 
-        CollectionStats stats = cluster.backend.reads().stats(DOCS, true, ReadContext.defaults(), deadline());
+        CollectionStats stats =
+                cluster.backend.reads().stats(DOCS, true, ReadContext.defaults(), deadline());
         assertThat(stats.rows()).isEqualTo(100);
         assertThat(stats.maxId()).isEqualTo(99);
         assertThat(stats.fieldNames()).containsExactly("n");
-        assertThat(cluster.backend.reads().hasRow(DOCS, Ids.of(5), ReadContext.defaults(), deadline())).isTrue();
-        assertThat(cluster.backend.reads().hasRow(DOCS, Ids.of(500), ReadContext.defaults(), deadline())).isFalse();
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .hasRow(DOCS, Ids.of(5), ReadContext.defaults(), deadline()))
+                .isTrue();
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .hasRow(DOCS, Ids.of(500), ReadContext.defaults(), deadline()))
+                .isFalse();
     }
 
     /** In the fake shard, a condition is the name of a field that a row must have. */
@@ -97,19 +161,62 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
     void filteredRowsComeFromAllGroupsInInsertionOrder() {
         long[] ids = LongStream.range(0, 40).map(i -> 39 - i).toArray();
         add(Ids.of(ids), vectors(40));
-        Rows selected = cluster.backend.reads().read(DOCS, new RowSelection.Where(new Condition("n")), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
+        Rows selected =
+                cluster.backend
+                        .reads()
+                        .read(
+                                DOCS,
+                                new RowSelection.Where(new Condition("n")),
+                                true,
+                                true,
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
         assertThat(selected.ids()).isEqualTo(Ids.of(ids));
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Where(new Condition("m")), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isZero();
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.Where(new Condition("m")),
+                                        true,
+                                        true,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .size())
+                .isZero();
         Query.Options none = new Query.Options(3, false, 0).where(new Condition("m"));
-        assertThat(cluster.backend.search().search(DOCS, new Query(vectors(1).getFirst(), none), RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits().size()).isZero();
+        assertThat(
+                        cluster.backend
+                                .search()
+                                .search(
+                                        DOCS,
+                                        new Query(vectors(1).getFirst(), none),
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .hits()
+                                .size())
+                .isZero();
     }
 
     @Test
     void batchSearchReturnsOneResultPerQuery() {
         add(Ids.range(0, 50), IntStream.range(0, 50).mapToObj(i -> new float[] {i, -i}).toList());
-        var response = cluster.backend.search().batchSearch(
-                DOCS, Vectors.of(new float[] {1, 0}, new float[] {0, 1}), new Query.Options(2, false, 0), RequestMemory.unbounded(), ReadContext.defaults(), deadline());
-        assertThat(response.results()).extracting(Hits::ids).containsExactly(Ids.of(49, 48), Ids.of(0, 1));
+        var response =
+                cluster.backend
+                        .search()
+                        .batchSearch(
+                                DOCS,
+                                Vectors.of(new float[] {1, 0}, new float[] {0, 1}),
+                                new Query.Options(2, false, 0),
+                                RequestMemory.unbounded(),
+                                ReadContext.defaults(),
+                                deadline());
+        assertThat(response.results())
+                .extracting(Hits::ids)
+                .containsExactly(Ids.of(49, 48), Ids.of(0, 1));
         assertThat(response.holdsTextIds()).isFalse();
     }
 
@@ -119,9 +226,37 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         assertThat(add(null, vectors(2))).isEqualTo(Ids.range(3, 2));
         var texts = new CollectionName("db", "texts");
         cluster.backend.catalog().openCollection(texts, UNSET_DIMENSION, false, deadline());
-        cluster.backend.writes().write(texts, batch(Ids.of(List.of(RowId.of("first"), RowId.of("second"))), vectors(2)), null, RequestMemory.unbounded(), deadline());
-        assertThat(cluster.backend.writes().write(texts, batch(null, vectors(2)), null, RequestMemory.unbounded(), deadline())).isEqualTo(Ids.range(2, 2));
-        assertThat(cluster.backend.reads().read(texts, new RowSelection.Head(4), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).ids().toList())
+        cluster.backend
+                .writes()
+                .write(
+                        texts,
+                        batch(Ids.of(List.of(RowId.of("first"), RowId.of("second"))), vectors(2)),
+                        null,
+                        RequestMemory.unbounded(),
+                        deadline());
+        assertThat(
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        texts,
+                                        batch(null, vectors(2)),
+                                        null,
+                                        RequestMemory.unbounded(),
+                                        deadline()))
+                .isEqualTo(Ids.range(2, 2));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        texts,
+                                        new RowSelection.Head(4),
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .ids()
+                                .toList())
                 .containsExactly(RowId.of("first"), RowId.of("second"), RowId.of(2), RowId.of(3));
     }
 
@@ -131,34 +266,95 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         add(Ids.of(2), vectors(1));
         Ids ids = add(null, vectors(40));
         assertThat(ids.size()).isEqualTo(40);
-        assertThat(ids.toList()).doesNotHaveDuplicates().doesNotContain(RowId.of(0), RowId.of(1), RowId.of(2));
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(43);
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.ById(ids), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).ids().toList()).isEqualTo(ids.toList());
+        assertThat(ids.toList())
+                .doesNotHaveDuplicates()
+                .doesNotContain(RowId.of(0), RowId.of(1), RowId.of(2));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isEqualTo(43);
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.ById(ids),
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .ids()
+                                .toList())
+                .isEqualTo(ids.toList());
     }
 
     @Test
     void integerRoutingReportsWhetherTextIdsExist() {
-        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline())).isEqualTo(new IntegerRouting(true, null));
+        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline()))
+                .isEqualTo(new IntegerRouting(true, null));
         add(Ids.of(1), vectors(1));
-        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline())).isEqualTo(new IntegerRouting(true, "internal"));
+        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline()))
+                .isEqualTo(new IntegerRouting(true, "internal"));
         add(Ids.of(List.of(RowId.of("x"))), vectors(1));
-        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline())).isEqualTo(new IntegerRouting(true, "external"));
+        assertThat(cluster.backend.catalog().integerRouting(DOCS, deadline()))
+                .isEqualTo(new IntegerRouting(true, "external"));
     }
 
     @Test
     void readsAreChargedToTheRequestMemory() {
         int rows = 2_000;
-        var vectors = new Vectors(rows, 500, ElementType.FLOAT32, ByteBuffer.allocate(rows * 500 * Float.BYTES)); // 4 MB
-        cluster.backend.writes().write(DOCS, new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE), null, RequestMemory.unbounded(), deadline());
+        // 4 MB.
+        var vectors =
+                new Vectors(
+                        rows,
+                        500,
+                        ElementType.FLOAT32,
+                        ByteBuffer.allocate(rows * 500 * Float.BYTES));
+        cluster.backend
+                .writes()
+                .write(
+                        DOCS,
+                        new RowBatch(WriteKind.ADD, vectors, Ids.range(0, rows), FieldBlock.NONE),
+                        null,
+                        RequestMemory.unbounded(),
+                        deadline());
         var heap = new MemoryBudget("on the heap", 1 << 20);
         var offHeap = new MemoryBudget("outside the heap", 16 << 20);
         try (var memory = new RequestMemory(heap, offHeap)) {
-            assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Head(rows), true, true, memory, ReadContext.defaults(), deadline()).vectors().count()).isEqualTo(rows);
+            assertThat(
+                            cluster.backend
+                                    .reads()
+                                    .read(
+                                            DOCS,
+                                            new RowSelection.Head(rows),
+                                            true,
+                                            true,
+                                            memory,
+                                            ReadContext.defaults(),
+                                            deadline())
+                                    .vectors()
+                                    .count())
+                    .isEqualTo(rows);
             assertThat(offHeap.usedBytes()).isGreaterThan(4_000_000);
         }
         try (var memory = new RequestMemory(heap, new MemoryBudget("outside the heap", 3 << 20))) {
-            assertThatThrownBy(() -> cluster.backend.reads().read(DOCS, new RowSelection.Head(rows), true, true, memory, ReadContext.defaults(), deadline()))
-                    .extracting(failed -> ((LynseException) failed).error()).isInstanceOfAny(LynseError.PayloadTooLarge.class, LynseError.Overloaded.class);
+            assertThatThrownBy(
+                            () ->
+                                    cluster.backend
+                                            .reads()
+                                            .read(
+                                                    DOCS,
+                                                    new RowSelection.Head(rows),
+                                                    true,
+                                                    true,
+                                                    memory,
+                                                    ReadContext.defaults(),
+                                                    deadline()))
+                    .extracting(failed -> ((LynseException) failed).error())
+                    .isInstanceOfAny(LynseError.PayloadTooLarge.class, LynseError.Overloaded.class);
         }
     }
 
@@ -166,44 +362,125 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
     void deletedRowsAreListedInInsertionOrderAndCompactedOnAllGroups() {
         add(Ids.range(0, 30), vectors(30));
         cluster.backend.writes().setDeleted(DOCS, Ids.of(20, 3, 11, 999), true, null, deadline());
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).ids()).isEqualTo(Ids.of(3, 11, 20));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.Deleted(),
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .ids())
+                .isEqualTo(Ids.of(3, 11, 20));
         cluster.backend.writes().setDeleted(DOCS, Ids.of(11), false, null, deadline());
         assertThat(cluster.backend.maintenance().compact(DOCS, deadline())).isEqualTo(2);
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(28);
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isEqualTo(28);
     }
 
     @Test
     void theFirstInsertFixesTheDimensionForEveryGroup() {
         add(Ids.of(1), List.of(new float[] {1, 2, 3}));
         assertThat(cluster.backend.catalog().describeCollection(DOCS).dimension()).isEqualTo(3);
-        assertRejected("Dimension mismatch: expected 3, got 2", () -> add(Ids.range(10, 50), vectors(50)));
-        assertRejected("Dimension mismatch: expected 3, got 2", () -> cluster.backend.search().search(DOCS, new Query(new float[] {1, 2}, new Query.Options(1, false, 0)), RequestMemory.unbounded(), ReadContext.defaults(), deadline()));
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isOne();
+        assertRejected(
+                "Dimension mismatch: expected 3, got 2", () -> add(Ids.range(10, 50), vectors(50)));
+        assertRejected(
+                "Dimension mismatch: expected 3, got 2",
+                () ->
+                        cluster.backend
+                                .search()
+                                .search(
+                                        DOCS,
+                                        new Query(
+                                                new float[] {1, 2}, new Query.Options(1, false, 0)),
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline()));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isOne();
     }
 
     @Test
     void badBatchesReachNoGroup() {
-        assertRejected("duplicate external id 7 within the same insert batch", () -> add(Ids.of(LongStream.concat(LongStream.range(0, 40), LongStream.of(7)).toArray()), vectors(41)));
+        assertRejected(
+                "duplicate external id 7 within the same insert batch",
+                () ->
+                        add(
+                                Ids.of(
+                                        LongStream.concat(LongStream.range(0, 40), LongStream.of(7))
+                                                .toArray()),
+                                vectors(41)));
         var broken = new ArrayList<>(vectors(40));
         broken.set(39, new float[] {1, Float.NaN});
-        assertRejected("vectors[39] has a component that is not finite", () -> add(Ids.range(0, 40), broken));
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isZero();
+        assertRejected(
+                "vectors[39] has a component that is not finite",
+                () -> add(Ids.range(0, 40), broken));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isZero();
     }
 
     @Test
     void errorNamesTheMissingId() {
         add(Ids.range(0, 10), vectors(10));
-        assertRejected("external id 77 does not exist", () -> cluster.backend.reads().read(DOCS, new RowSelection.ById(Ids.of(3, 77)), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline()));
+        assertRejected(
+                "external id 77 does not exist",
+                () ->
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.ById(Ids.of(3, 77)),
+                                        true,
+                                        true,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline()));
     }
 
     @Test
     void tooLongVectorsLeaveTheCollectionAsItWas() {
-        assertRejected("vector dimension must be between 1 and 16384, got 16385", () -> cluster.backend.writes().write(
-                DOCS, new RowBatch(WriteKind.ADD, Vectors.of(new float[16_385]), null, FieldBlock.NONE), null, RequestMemory.unbounded(), deadline()));
+        assertRejected(
+                "vector dimension must be between 1 and 16384, got 16385",
+                () ->
+                        cluster.backend
+                                .writes()
+                                .write(
+                                        DOCS,
+                                        new RowBatch(
+                                                WriteKind.ADD,
+                                                Vectors.of(new float[16_385]),
+                                                null,
+                                                FieldBlock.NONE),
+                                        null,
+                                        RequestMemory.unbounded(),
+                                        deadline()));
         add(Ids.range(0, 20), vectors(20));
         var tooLong = new CollectionName("db", "long");
-        assertRejected("dim must be at most 16384, got 16385", () -> cluster.backend.catalog().openCollection(
-                tooLong, new CollectionSpec(16_385, ElementType.FLOAT32, null), false, deadline()));
+        assertRejected(
+                "dim must be at most 16384, got 16385",
+                () ->
+                        cluster.backend
+                                .catalog()
+                                .openCollection(
+                                        tooLong,
+                                        new CollectionSpec(16_385, ElementType.FLOAT32, null),
+                                        false,
+                                        deadline()));
         assertThat(cluster.backend.catalog().collectionExists(tooLong)).isFalse();
     }
 
@@ -213,32 +490,92 @@ class ClusterDatabasesIT extends TwoGroupTestBase {
         add(Ids.of(1), vectors(1));
         cluster.a.setLargestStamp(ahead);
         cluster.b.setLargestStamp(ahead);
-        await().until(() -> {
-            // Write a new row each time, until the coordinator's clock has advanced past the stamp.
-            cluster.backend.writes().write(DOCS, new RowBatch(WriteKind.UPSERT, Vectors.of(new float[] {1, 1}), Ids.of(System.nanoTime()), FieldBlock.NONE), null, RequestMemory.unbounded(), deadline());
-            Rows last = cluster.backend.reads().read(DOCS, new RowSelection.Tail(1), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline());
-            return last.stamps()[0].clock() > ahead;
-        });
+        await().until(
+                        () -> {
+                            // Write a new row each time, until the coordinator's clock has advanced
+                            // past the stamp.
+                            cluster.backend
+                                    .writes()
+                                    .write(
+                                            DOCS,
+                                            new RowBatch(
+                                                    WriteKind.UPSERT,
+                                                    Vectors.of(new float[] {1, 1}),
+                                                    Ids.of(System.nanoTime()),
+                                                    FieldBlock.NONE),
+                                            null,
+                                            RequestMemory.unbounded(),
+                                            deadline());
+                            Rows last =
+                                    cluster.backend
+                                            .reads()
+                                            .read(
+                                                    DOCS,
+                                                    new RowSelection.Tail(1),
+                                                    false,
+                                                    false,
+                                                    RequestMemory.unbounded(),
+                                                    ReadContext.defaults(),
+                                                    deadline());
+                            return last.stamps()[0].clock() > ahead;
+                        });
     }
 
     @Test
     void recreatedCollectionIsEmptyOnAllGroups() {
         add(Ids.range(0, 20), vectors(20));
         cluster.backend.catalog().openCollection(DOCS, UNSET_DIMENSION, true, deadline());
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isZero();
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Head(5), true, true, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isZero();
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isZero();
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.Head(5),
+                                        true,
+                                        true,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .size())
+                .isZero();
         cluster.backend.catalog().createDatabase("db", true, deadline());
         assertThat(cluster.a.names()).isEmpty();
-        assertThatThrownBy(() -> cluster.backend.catalog().describeCollection(DOCS)).isInstanceOf(LynseException.class).hasMessage("Collection not found: docs");
+        assertThatThrownBy(() -> cluster.backend.catalog().describeCollection(DOCS))
+                .isInstanceOf(LynseException.class)
+                .hasMessage("Collection not found: docs");
     }
 
     @Test
     void durabilityCallsNeedTheCollection() {
         for (Durability durability : Durability.values()) {
             cluster.backend.maintenance().persist(DOCS, durability, deadline());
-            assertThatThrownBy(() -> cluster.backend.maintenance().persist(new CollectionName("db", "nope"), durability, deadline())).hasMessage("Collection not found: nope");
-            assertThatThrownBy(() -> cluster.backend.maintenance().persist(new CollectionName("nope", "c"), durability, deadline())).hasMessage("Database not found: nope");
+            assertThatThrownBy(
+                            () ->
+                                    cluster.backend
+                                            .maintenance()
+                                            .persist(
+                                                    new CollectionName("db", "nope"),
+                                                    durability,
+                                                    deadline()))
+                    .hasMessage("Collection not found: nope");
+            assertThatThrownBy(
+                            () ->
+                                    cluster.backend
+                                            .maintenance()
+                                            .persist(
+                                                    new CollectionName("nope", "c"),
+                                                    durability,
+                                                    deadline()))
+                    .hasMessage("Database not found: nope");
         }
-        assertThat(cluster.backend.maintenance().storagePath(DOCS, deadline()).groups()).extracting(path -> path.group()).containsExactly("sg0", "sg1");
+        assertThat(cluster.backend.maintenance().storagePath(DOCS, deadline()).groups())
+                .extracting(path -> path.group())
+                .containsExactly("sg0", "sg1");
     }
 }

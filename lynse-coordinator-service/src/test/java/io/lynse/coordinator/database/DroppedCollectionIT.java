@@ -20,13 +20,18 @@ import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.index.IndexMode;
-import java.time.Duration;
-import java.util.List;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One coordinator drops or recreates a collection. Requests then go to a second coordinator, whose image is stale. */
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * One coordinator drops or recreates a collection. Requests then go to a second coordinator, whose
+ * image is stale.
+ */
 class DroppedCollectionIT extends TwoGroupTestBase {
 
     private static final Duration NEVER = Duration.ofDays(1);
@@ -53,59 +58,151 @@ class DroppedCollectionIT extends TwoGroupTestBase {
 
     private void recreate(int dimension) {
         cluster.backend.catalog().dropCollection(DOCS, deadline());
-        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(dimension, ElementType.FLOAT32, null), false, deadline());
+        cluster.backend
+                .catalog()
+                .openCollection(
+                        DOCS,
+                        new CollectionSpec(dimension, ElementType.FLOAT32, null),
+                        false,
+                        deadline());
     }
 
     private long rows() {
-        return cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows();
+        return cluster.backend
+                .reads()
+                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                .rows();
     }
 
     @Test
     void writeGoesToTheRecreatedCollection() {
         recreate(2);
-        standby.writes().write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), deadline());
+        standby.writes()
+                .write(
+                        DOCS,
+                        batch(Ids.range(100, 20), vectors(20)),
+                        null,
+                        RequestMemory.unbounded(),
+                        deadline());
         assertThat(rows()).isEqualTo(20);
-        assertThat(cluster.backend.reads().read(DOCS, new RowSelection.Head(1), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).ids()).isEqualTo(Ids.of(100));
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .read(
+                                        DOCS,
+                                        new RowSelection.Head(1),
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .ids())
+                .isEqualTo(Ids.of(100));
     }
 
     @Test
     void keyedWriteWithGeneratedIdsGoesToTheRecreatedCollectionOnce() {
         recreate(2);
         var key = new IdempotencyKey("request-1");
-        Ids generated = standby.writes().write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), deadline());
+        Ids generated =
+                standby.writes()
+                        .write(
+                                DOCS,
+                                batch(null, vectors(20)),
+                                key,
+                                RequestMemory.unbounded(),
+                                deadline());
         assertThat(generated).isEqualTo(Ids.range(0, 20));
-        assertThat(standby.writes().write(DOCS, batch(null, vectors(20)), key, RequestMemory.unbounded(), deadline())).isEqualTo(generated);
+        assertThat(
+                        standby.writes()
+                                .write(
+                                        DOCS,
+                                        batch(null, vectors(20)),
+                                        key,
+                                        RequestMemory.unbounded(),
+                                        deadline()))
+                .isEqualTo(generated);
         assertThat(rows()).isEqualTo(20);
     }
 
     @Test
     void validatesVectorsAgainstTheNewDimension() {
         recreate(3);
-        standby.writes().write(DOCS, batch(Ids.of(1), List.of(new float[] {1, 2, 3})), null, RequestMemory.unbounded(), deadline());
+        standby.writes()
+                .write(
+                        DOCS,
+                        batch(Ids.of(1), List.of(new float[] {1, 2, 3})),
+                        null,
+                        RequestMemory.unbounded(),
+                        deadline());
         assertThat(rows()).isEqualTo(1);
-        assertRejected("expected 3, got 2", () -> standby.writes().write(DOCS, batch(Ids.of(2), vectors(1)), null, RequestMemory.unbounded(), deadline()));
+        assertRejected(
+                "expected 3, got 2",
+                () ->
+                        standby.writes()
+                                .write(
+                                        DOCS,
+                                        batch(Ids.of(2), vectors(1)),
+                                        null,
+                                        RequestMemory.unbounded(),
+                                        deadline()));
     }
 
     @Test
     void readsAndDeletesUseTheRecreatedCollection() {
         recreate(2);
         var query = new Query(new float[] {1, 1}, new Query.Options(5, false, 0));
-        assertThat(standby.search().search(DOCS, query, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).hits().size()).isZero();
+        assertThat(
+                        standby.search()
+                                .search(
+                                        DOCS,
+                                        query,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .hits()
+                                .size())
+                .isZero();
         recreate(2);
-        assertThat(standby.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rowsEver()).isZero();
+        assertThat(
+                        standby.reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rowsEver())
+                .isZero();
         recreate(2);
         add(Ids.range(0, 20), vectors(20));
         standby.writes().setDeleted(DOCS, Ids.range(0, 5), true, null, deadline());
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).tombstones()).isEqualTo(5);
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .tombstones())
+                .isEqualTo(5);
     }
 
     @Test
     void requestsForADroppedCollectionFailWithNotFound() {
         cluster.backend.catalog().dropCollection(DOCS, deadline());
-        for (Runnable request : List.<Runnable>of(
-                () -> standby.writes().write(DOCS, batch(Ids.of(1), vectors(1)), null, RequestMemory.unbounded(), deadline()),
-                () -> standby.reads().stats(DOCS, false, ReadContext.defaults(), deadline()))) {
-            assertThatThrownBy(request::run).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isEqualTo(new LynseError.NotFound("collection", "docs")));
+        for (Runnable request :
+                List.<Runnable>of(
+                        () ->
+                                standby.writes()
+                                        .write(
+                                                DOCS,
+                                                batch(Ids.of(1), vectors(1)),
+                                                null,
+                                                RequestMemory.unbounded(),
+                                                deadline()),
+                        () ->
+                                standby.reads()
+                                        .stats(DOCS, false, ReadContext.defaults(), deadline()))) {
+            assertThatThrownBy(request::run)
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            failure ->
+                                    assertThat(failure.error())
+                                            .isEqualTo(
+                                                    new LynseError.NotFound("collection", "docs")));
         }
     }
 
@@ -113,9 +210,17 @@ class DroppedCollectionIT extends TwoGroupTestBase {
     @Test
     void rowsAcceptedByTheOldCollectionAreRewrittenToTheNewOne() {
         cluster.authority.propose(new Command.DropCollection(DOCS), deadline());
-        cluster.authority.propose(new Command.DeclareCollection(DOCS, UNSET_DIMENSION, IndexMode.DEFAULT), deadline());
+        cluster.authority.propose(
+                new Command.DeclareCollection(DOCS, UNSET_DIMENSION, IndexMode.DEFAULT),
+                deadline());
         cluster.a.clearCollections();
-        standby.writes().write(DOCS, batch(Ids.range(100, 20), vectors(20)), null, RequestMemory.unbounded(), deadline());
+        standby.writes()
+                .write(
+                        DOCS,
+                        batch(Ids.range(100, 20), vectors(20)),
+                        null,
+                        RequestMemory.unbounded(),
+                        deadline());
         assertThat(rows()).isEqualTo(20);
         await().until(() -> cluster.b.rows(old) < 0);
         assertThat(rows()).isEqualTo(20);

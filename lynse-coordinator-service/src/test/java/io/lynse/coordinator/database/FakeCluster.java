@@ -39,26 +39,33 @@ import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.awaitility.Awaitility;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.awaitility.Awaitility;
 
-/** A coordinator with two shard groups of one {@link FakeShard} each. Uses no files, ports or Spring. */
+/**
+ * A coordinator with two shard groups of one {@link FakeShard} each. Uses no files, ports or
+ * Spring.
+ */
 final class FakeCluster implements AutoCloseable {
 
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(6); // longer than any expected JVM pause
+    // Longer than any expected JVM pause.
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     // In-process server names are global to the JVM, so each cluster needs its own.
     private static int clusters;
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // the default of 10 s is too short if the JVM can pause for 5 s
+        // The default of 10 s is too short if the JVM can pause for 5 s.
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     }
 
     final FakeShard a;
@@ -81,16 +88,40 @@ final class FakeCluster implements AutoCloseable {
         String uriB = "http://127.0.0.1:" + (port + 1);
         a = new FakeShard(uriA, "node-a" + port);
         b = new FakeShard(uriB, "node-b" + port);
-        authority = new InMemoryAuthority(ClusterImage.initial("cluster-" + port, 64, Durability.DEFAULT, List.of(group(SG0, uriA), group(SG1, uriB))));
+        authority =
+                new InMemoryAuthority(
+                        ClusterImage.initial(
+                                "cluster-" + port,
+                                64,
+                                Durability.DEFAULT,
+                                List.of(group(SG0, uriA), group(SG1, uriB))));
         alarms = new PendingAlarms(health);
         groups = calls(authority);
-        monitors = new MonitorScheduler(
-                new MonitorContext(authority, leadership, peers, NodeProbe.over(shards, Tls.NONE), new Switchover(authority, shards, promotions, "http://coordinator:7637"), promotions, health, clock, alarms, "http://coordinator:7637", Duration.ofMillis(600)),
-                NodeBreaker.registry(3), new Reconciler(authority, leadership, groups, alarms), new GroupMonitorCore.Settings(Duration.ofMillis(200), true));
+        monitors =
+                new MonitorScheduler(
+                        new MonitorContext(
+                                authority,
+                                leadership,
+                                peers,
+                                NodeProbe.over(shards, Tls.NONE),
+                                new Switchover(
+                                        authority, shards, promotions, "http://coordinator:7637"),
+                                promotions,
+                                health,
+                                clock,
+                                alarms,
+                                "http://coordinator:7637",
+                                Duration.ofMillis(600)),
+                        NodeBreaker.registry(3),
+                        new Reconciler(authority, leadership, groups, alarms),
+                        new GroupMonitorCore.Settings(Duration.ofMillis(200), true));
         backend = backend(authority, groups);
     }
 
-    /** Returns a deadline that the test expects to expire. It leaves a slow machine enough time for the preceding work. */
+    /**
+     * Returns a deadline that the test expects to expire. It leaves a slow machine enough time for
+     * the preceding work.
+     */
     static Deadline expiringDeadline() {
         return Deadline.after(Duration.ofSeconds(5));
     }
@@ -106,14 +137,25 @@ final class FakeCluster implements AutoCloseable {
         return ClusterBackend.create(
                 metadata,
                 catalog,
-                new CollectionService(metadata, new LeaderCommands(metadata, leadership), catalog, groupCalls, alarms, health::outdatedMetadataReason, FakeCluster::writeId),
+                new CollectionService(
+                        metadata,
+                        new LeaderCommands(metadata, leadership),
+                        catalog,
+                        groupCalls,
+                        alarms,
+                        health::outdatedMetadataReason,
+                        FakeCluster::writeId),
                 new WriteService(metadata, groupCalls, clock, FakeCluster::writeId),
                 new SearchService(groupCalls),
                 new ReadService(groupCalls));
     }
 
     GroupCalls calls(MetadataAuthority metadata) {
-        return new GroupCalls(metadata, shards, alarms, new RetryTimeouts(Duration.ofMillis(600), TIMEOUT, TIMEOUT, TIMEOUT));
+        return new GroupCalls(
+                metadata,
+                shards,
+                alarms,
+                new RetryTimeouts(Duration.ofMillis(600), TIMEOUT, TIMEOUT, TIMEOUT));
     }
 
     /** Starts probing the nodes, whether or not this coordinator is the leader. */
@@ -130,7 +172,8 @@ final class FakeCluster implements AutoCloseable {
     }
 
     void awaitPrimary(ShardGroupId group) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> health.group(group).filter(GroupStatus::hasPrimary).isPresent());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> health.group(group).filter(GroupStatus::hasPrimary).isPresent());
     }
 
     Epoch epoch(ShardGroupId group) {
@@ -147,7 +190,10 @@ final class FakeCluster implements AutoCloseable {
 
     private static byte[] writeId() {
         UUID id = UUID.randomUUID();
-        return ByteBuffer.allocate(16).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+        return ByteBuffer.allocate(16)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits())
+                .array();
     }
 
     @Override

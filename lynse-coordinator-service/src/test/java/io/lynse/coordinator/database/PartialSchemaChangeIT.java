@@ -10,8 +10,10 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
-import java.time.Duration;
+
 import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
 
 /** Tests that a multi-step operation that fails partway is not reported as having had no effect. */
 class PartialSchemaChangeIT extends TwoGroupTestBase {
@@ -20,32 +22,86 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
     void doesNotDropIfTheReplacementIsInvalid() {
         add(Ids.range(0, 20), vectors(20));
 
-        assertRejected("dim must be at most 16384", () -> cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(16_385, ElementType.FLOAT32, null), true, deadline()));
+        assertRejected(
+                "dim must be at most 16384",
+                () ->
+                        cluster.backend
+                                .catalog()
+                                .openCollection(
+                                        DOCS,
+                                        new CollectionSpec(16_385, ElementType.FLOAT32, null),
+                                        true,
+                                        deadline()));
 
-        assertThat(cluster.backend.reads().stats(DOCS, false, ReadContext.defaults(), deadline()).rows()).isEqualTo(20);
+        assertThat(
+                        cluster.backend
+                                .reads()
+                                .stats(DOCS, false, ReadContext.defaults(), deadline())
+                                .rows())
+                .isEqualTo(20);
     }
 
-    /** A plain rejection would invite a retry, which drops rows that others have written in the meantime. */
+    /**
+     * A plain rejection would invite a retry, which drops rows that others have written in the
+     * meantime.
+     */
     @Test
     void partialRecreateIsReportedAsOutcomeUnknown() {
         cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
 
-        assertThatError(() -> cluster.backend.catalog().openCollection(DOCS, UNSET_DIMENSION, true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
-                .extracting(LynseError::message).asString().contains("a retry will first drop whatever exists by then").contains("shard group sg0");
-        assertThatError(() -> cluster.backend.catalog().createDatabase("db", true, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class);
+        assertThatError(
+                        () ->
+                                cluster.backend
+                                        .catalog()
+                                        .openCollection(
+                                                DOCS,
+                                                UNSET_DIMENSION,
+                                                true,
+                                                FakeCluster.expiringDeadline()))
+                .isInstanceOf(LynseError.OutcomeUnknown.class)
+                .extracting(LynseError::message)
+                .asString()
+                .contains("a retry will first drop whatever exists by then")
+                .contains("shard group sg0");
+        assertThatError(
+                        () ->
+                                cluster.backend
+                                        .catalog()
+                                        .createDatabase("db", true, FakeCluster.expiringDeadline()))
+                .isInstanceOf(LynseError.OutcomeUnknown.class);
     }
 
-    /** The next id already belongs to another collection. Its rows would appear under the new name and be dropped with it. */
+    /**
+     * The next id already belongs to another collection. Its rows would appear under the new name
+     * and be dropped with it.
+     */
     @Test
     void rejectsCreateWhileTheMetadataIsOlderThanAGroup() {
         var other = new CollectionName("db", "other");
         cluster.a.reportLargestCollectionId(cluster.authority.image().nextCollectionId());
-        await().atMost(Duration.ofMinutes(1)).until(() -> cluster.health.outdatedMetadataReason(cluster.authority.image()).isPresent());
+        await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                cluster.health
+                                        .outdatedMetadataReason(cluster.authority.image())
+                                        .isPresent());
 
-        assertThatError(() -> cluster.backend.catalog().openCollection(other, UNSET_DIMENSION, false, deadline())).isInstanceOf(LynseError.Conflict.class)
-                .extracting(LynseError::message).asString().contains("restored to an older state", "metadata recover");
+        assertThatError(
+                        () ->
+                                cluster.backend
+                                        .catalog()
+                                        .openCollection(other, UNSET_DIMENSION, false, deadline()))
+                .isInstanceOf(LynseError.Conflict.class)
+                .extracting(LynseError::message)
+                .asString()
+                .contains("restored to an older state", "metadata recover");
         assertThat(cluster.backend.catalog().collectionExists(other)).isFalse();
-        assertThat(cluster.backend.catalog().openCollection(DOCS, UNSET_DIMENSION, false, deadline()).name()).isEqualTo(DOCS);
+        assertThat(
+                        cluster.backend
+                                .catalog()
+                                .openCollection(DOCS, UNSET_DIMENSION, false, deadline())
+                                .name())
+                .isEqualTo(DOCS);
     }
 
     /** The other group has already removed its tombstoned rows permanently. */
@@ -55,7 +111,14 @@ class PartialSchemaChangeIT extends TwoGroupTestBase {
         cluster.backend.writes().setDeleted(DOCS, Ids.range(0, 20), true, null, deadline());
         cluster.a.injectFault(Fault.REJECTS_BEFORE_WRITE);
 
-        assertThatError(() -> cluster.backend.maintenance().compact(DOCS, FakeCluster.expiringDeadline())).isInstanceOf(LynseError.OutcomeUnknown.class)
-                .extracting(LynseError::message).asString().contains("shard group sg0");
+        assertThatError(
+                        () ->
+                                cluster.backend
+                                        .maintenance()
+                                        .compact(DOCS, FakeCluster.expiringDeadline()))
+                .isInstanceOf(LynseError.OutcomeUnknown.class)
+                .extracting(LynseError::message)
+                .asString()
+                .contains("shard group sg0");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.Status;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.error.LynseError;
@@ -25,14 +26,19 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.RowsReply;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the memory accounting of large reads from two groups when one group's response is slow, invalid or interrupted. */
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Tests the memory accounting of large reads from two groups when one group's response is slow,
+ * invalid or interrupted.
+ */
 class ReadMemoryIT {
 
     private static final CollectionName DOCS = new CollectionName("db", "docs");
@@ -47,8 +53,19 @@ class ReadMemoryIT {
     void start() {
         cluster.startAndAwaitPrimaries();
         cluster.backend.catalog().createDatabase("db", false, deadline());
-        cluster.backend.catalog().openCollection(DOCS, new CollectionSpec(DIMENSION, ElementType.FLOAT32, null), false, deadline());
-        var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[ROWS][DIMENSION]), Ids.range(0, ROWS), FieldBlock.NONE);
+        cluster.backend
+                .catalog()
+                .openCollection(
+                        DOCS,
+                        new CollectionSpec(DIMENSION, ElementType.FLOAT32, null),
+                        false,
+                        deadline());
+        var batch =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[ROWS][DIMENSION]),
+                        Ids.range(0, ROWS),
+                        FieldBlock.NONE);
         cluster.backend.writes().write(DOCS, batch, null, RequestMemory.unbounded(), deadline());
     }
 
@@ -61,19 +78,25 @@ class ReadMemoryIT {
     void abandonedReadHoldsItsMemoryUntilAllGroupsRespond() throws InterruptedException {
         var requested = new CountDownLatch(1);
         var slow = new CountDownLatch(1);
-        cluster.b.setRowsSender((response, reply) -> {
-            requested.countDown();
-            awaitLatch(slow);
-            FakeShard.sendInOneChunk(response, reply);
-        });
-        Thread reader = Thread.ofVirtual().start(() -> {
-            try (RequestMemory memory = memory()) {
-                read(memory);
-            } catch (LynseException _) { // expected: the read is interrupted
-            }
-        });
+        cluster.b.setRowsSender(
+                (response, reply) -> {
+                    requested.countDown();
+                    awaitLatch(slow);
+                    FakeShard.sendInOneChunk(response, reply);
+                });
+        Thread reader =
+                Thread.ofVirtual()
+                        .start(
+                                () -> {
+                                    try (RequestMemory memory = memory()) {
+                                        read(memory);
+                                    } catch (
+                                            LynseException _) { // expected: the read is interrupted
+                                    }
+                                });
         requested.await();
-        await().until(() -> heap.usedBytes() > 0); // the other group's response is complete and has been counted
+        // The other group's response is complete and has been counted.
+        await().until(() -> heap.usedBytes() > 0);
         reader.interrupt();
         reader.join();
         assertThat(offHeap.usedBytes()).isPositive();
@@ -83,12 +106,18 @@ class ReadMemoryIT {
 
     @Test
     void invalidResponseFailsAndReleasesItsMemory() {
-        cluster.a.setRowsSender((response, reply) -> FakeShard.sendInOneChunk(response.concat(otherDimension()), reply));
-        assertThatThrownBy(() -> {
-            try (RequestMemory memory = memory()) {
-                read(memory);
-            }
-        }).isInstanceOf(LynseException.class).extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.Internal.class);
+        cluster.a.setRowsSender(
+                (response, reply) ->
+                        FakeShard.sendInOneChunk(response.concat(otherDimension()), reply));
+        assertThatThrownBy(
+                        () -> {
+                            try (RequestMemory memory = memory()) {
+                                read(memory);
+                            }
+                        })
+                .isInstanceOf(LynseException.class)
+                .extracting(failed -> ((LynseException) failed).error())
+                .isInstanceOf(LynseError.Internal.class);
         await().untilAsserted(() -> assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero());
     }
 
@@ -96,15 +125,26 @@ class ReadMemoryIT {
     void interruptedResponseReleasesItsMemoryBeforeTheRetry() {
         long expected = heldAfterARead();
         var attempts = new AtomicInteger();
-        cluster.a.setRowsSender((response, reply) -> {
-            if (attempts.getAndIncrement() > 0) {
-                FakeShard.sendInOneChunk(response, reply);
-                return;
-            }
-            reply.onNext(Chunk.newBuilder().setData(response.substring(0, response.size() - 1)).build());
-            await().until(() -> offHeap.usedBytes() >= (long) ROWS * DIMENSION * Float.BYTES); // the vectors of both groups have arrived
-            reply.onError(Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
-        });
+        cluster.a.setRowsSender(
+                (response, reply) -> {
+                    if (attempts.getAndIncrement() > 0) {
+                        FakeShard.sendInOneChunk(response, reply);
+                        return;
+                    }
+                    reply.onNext(
+                            Chunk.newBuilder()
+                                    .setData(response.substring(0, response.size() - 1))
+                                    .build());
+                    // The vectors of both groups have arrived.
+                    await().until(
+                                    () ->
+                                            offHeap.usedBytes()
+                                                    >= (long) ROWS * DIMENSION * Float.BYTES);
+                    reply.onError(
+                            Status.UNAVAILABLE
+                                    .withDescription("connection reset")
+                                    .asRuntimeException());
+                });
         assertThat(heldAfterARead()).isEqualTo(expected);
         assertThat(attempts).hasValue(2);
     }
@@ -126,7 +166,16 @@ class ReadMemoryIT {
     }
 
     private Rows read(RequestMemory memory) {
-        return cluster.backend.reads().read(DOCS, new RowSelection.Head(ROWS), true, true, memory, ReadContext.defaults(), deadline());
+        return cluster.backend
+                .reads()
+                .read(
+                        DOCS,
+                        new RowSelection.Head(ROWS),
+                        true,
+                        true,
+                        memory,
+                        ReadContext.defaults(),
+                        deadline());
     }
 
     private static void awaitLatch(CountDownLatch latch) {

@@ -16,16 +16,18 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
+
 import org.assertj.core.api.AbstractObjectAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Base class for tests that need a coordinator, two fake shard nodes and one collection. */
 abstract class TwoGroupTestBase {
@@ -49,13 +51,19 @@ abstract class TwoGroupTestBase {
     }
 
     Ids add(@Nullable Ids ids, List<float[]> vectors) {
-        return cluster.backend.writes().write(DOCS, batch(ids, vectors), null, RequestMemory.unbounded(), deadline());
+        return cluster.backend
+                .writes()
+                .write(DOCS, batch(ids, vectors), null, RequestMemory.unbounded(), deadline());
     }
 
     static RowBatch batch(@Nullable Ids ids, List<float[]> vectors) {
         var fields = new ArrayList<@Nullable Fields>();
         for (int row = 0; row < vectors.size(); row++) fields.add(Fields.of(Map.of("n", row)));
-        return new RowBatch(WriteKind.ADD, Vectors.of(vectors.toArray(float[][]::new)), ids, FieldBlock.of(fields));
+        return new RowBatch(
+                WriteKind.ADD,
+                Vectors.of(vectors.toArray(float[][]::new)),
+                ids,
+                FieldBlock.of(fields));
     }
 
     static List<float[]> vectors(int count) {
@@ -63,12 +71,17 @@ abstract class TwoGroupTestBase {
     }
 
     static void assertRejected(String message, Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOf(LynseException.class).hasMessageContaining(message)
-                .extracting(failed -> ((LynseException) failed).error()).isInstanceOf(LynseError.InvalidArgument.class);
+        assertThatThrownBy(call::run)
+                .isInstanceOf(LynseException.class)
+                .hasMessageContaining(message)
+                .extracting(failed -> ((LynseException) failed).error())
+                .isInstanceOf(LynseError.InvalidArgument.class);
     }
 
     static AbstractObjectAssert<?, LynseError> assertThatError(ThrowingCallable call) {
-        return assertThatThrownBy(call).isInstanceOf(LynseException.class).extracting(failed -> ((LynseException) failed).error());
+        return assertThatThrownBy(call)
+                .isInstanceOf(LynseException.class)
+                .extracting(failed -> ((LynseException) failed).error());
     }
 
     static Deadline deadline() {

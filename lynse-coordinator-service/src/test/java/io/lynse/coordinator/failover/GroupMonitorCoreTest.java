@@ -19,20 +19,26 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 
-/** Uses group sg0 in epoch 7, with primary a and in-sync replica b. The probe interval is 1,000 ms, and three failures open a breaker. Times are in milliseconds. */
+/**
+ * Uses group sg0 in epoch 7, with primary a and in-sync replica b. The probe interval is 1,000 ms,
+ * and three failures open a breaker. Times are in milliseconds.
+ */
 class GroupMonitorCoreTest {
 
     private static final MemberImage A = new MemberImage("http://a:1", new NodeId("node-a"));
     private static final MemberImage B = new MemberImage("http://b:1", new NodeId("node-b"));
     private static final Optional<LeaseEpoch> LEADER = Optional.of(new LeaseEpoch(4));
     private static final Optional<LeaseEpoch> STANDBY = Optional.empty();
-    private static final Observation REFUSED = new Observation.ConnectionRefused("connection refused");
+    private static final Observation REFUSED =
+            new Observation.ConnectionRefused("connection refused");
     private static final Observation UNRESPONSIVE = new Observation.Unresponsive("no response");
 
     private final ShardGroupImage group = group(7, A, new ReplicaImage(B, ReplicaState.ACTIVE));
@@ -55,12 +61,24 @@ class GroupMonitorCoreTest {
         probed(A, REFUSED, 1001, LEADER);
         for (long at = 1025; at <= 1050; at += 25) {
             assertThat(tick(at - 1, LEADER)).isEmpty();
-            assertThat(tick(at, LEADER)).as("the candidate is probed at the same rate").containsExactly(new Action.Probe(A), new Action.Probe(B));
+            assertThat(tick(at, LEADER))
+                    .as("the candidate is probed at the same rate")
+                    .containsExactly(new Action.Probe(A), new Action.Probe(B));
             probed(B, replicaWithoutPrimary(), at + 1, LEADER);
             assertThat(core.decision()).isEqualTo(new Keep(A));
             if (at < 1050) probed(A, REFUSED, at + 1, LEADER);
         }
-        assertThat(probed(A, REFUSED, 1051, LEADER)).contains(new Action.ProposePromotion(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
+        assertThat(probed(A, REFUSED, 1051, LEADER))
+                .contains(
+                        new Action.ProposePromotion(
+                                new Promote(
+                                        group.id(),
+                                        B,
+                                        new Epoch(7),
+                                        new Epoch(7),
+                                        false,
+                                        PromotionCause.SILENT,
+                                        Lsn.NONE)));
     }
 
     @Test
@@ -73,29 +91,42 @@ class GroupMonitorCoreTest {
         }
         assertThat(core.decision()).isInstanceOf(FailureUnconfirmed.class);
         assertThat(tick(1200, LEADER)).contains(new Action.Probe(B));
-        assertThat(probed(B, replicaWithoutPrimary(), 1201, LEADER)).hasAtLeastOneElementOfType(Action.ProposePromotion.class);
+        assertThat(probed(B, replicaWithoutPrimary(), 1201, LEADER))
+                .hasAtLeastOneElementOfType(Action.ProposePromotion.class);
     }
 
-    /** The replica lost the primary slightly later than the coordinator did. That must not delay failover by a whole interval. */
+    /**
+     * The replica lost the primary slightly later than the coordinator did. That must not delay
+     * failover by a whole interval.
+     */
     @Test
     void reprobesCandidateThatHasNotLostAnUnresponsivePrimary() {
         probeHealthy(core, LEADER);
-        assertThat(failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER)).contains(new Action.Probe(B));
+        assertThat(failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER))
+                .contains(new Action.Probe(B));
         assertThat(core.decision()).isInstanceOf(FailureUnconfirmed.class);
         probed(B, connectedReplica(), 3901, LEADER);
         assertThat(tick(4000, LEADER)).contains(new Action.Probe(B));
-        assertThat(probed(B, replicaWithoutPrimary(), 4001, LEADER)).hasAtLeastOneElementOfType(Action.ProposePromotion.class);
+        assertThat(probed(B, replicaWithoutPrimary(), 4001, LEADER))
+                .hasAtLeastOneElementOfType(Action.ProposePromotion.class);
     }
 
-    /** Otherwise its metrics would remain forever, and a new node at that address would inherit its failures. */
+    /**
+     * Otherwise its metrics would remain forever, and a new node at that address would inherit its
+     * failures.
+     */
     @Test
     void removesTheBreakerOfARemovedMember() {
         var breakers = NodeBreaker.registry(3);
-        var shrinking = new GroupMonitorCore(new GroupMonitorCore.Settings(Duration.ofSeconds(1), true), breakers);
+        var shrinking =
+                new GroupMonitorCore(
+                        new GroupMonitorCore.Settings(Duration.ofSeconds(1), true), breakers);
         probeHealthy(shrinking, LEADER);
         assertThat(breakers.getAllCircuitBreakers()).hasSize(2);
         shrinking.onEvent(new Event.Tick(), group(7, A), LEADER, at(2));
-        assertThat(breakers.getAllCircuitBreakers()).extracting(breaker -> breaker.getName()).containsExactly(A.uri());
+        assertThat(breakers.getAllCircuitBreakers())
+                .extracting(breaker -> breaker.getName())
+                .containsExactly(A.uri());
     }
 
     @Test
@@ -128,16 +159,21 @@ class GroupMonitorCoreTest {
         probeHealthy(strict, LEADER);
         strict.onEvent(new Event.Tick(), group, LEADER, at(1000));
         strict.onEvent(new Event.Probed(A.uri(), REFUSED), group, LEADER, at(1001));
-        assertThat(strict.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(1500))).as("failure reports are ignored").isEmpty();
+        assertThat(strict.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(1500)))
+                .as("failure reports are ignored")
+                .isEmpty();
         assertThat(strict.onEvent(new Event.Tick(), group, LEADER, at(1999))).isEmpty();
     }
 
     @Test
     void failureReportTriggersAnEarlyProbe() {
         probeHealthy(core, LEADER);
-        assertThat(core.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(300))).containsExactly(new Action.Probe(A));
+        assertThat(core.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(300)))
+                .containsExactly(new Action.Probe(A));
         probed(A, servingPrimary(), 301, LEADER);
-        assertThat(core.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(302))).as("probes of a suspected node are rate-limited").isEmpty();
+        assertThat(core.onEvent(new Event.Suspected(A.uri()), group, LEADER, at(302)))
+                .as("probes of a suspected node are rate-limited")
+                .isEmpty();
         assertThat(tick(400, LEADER)).containsExactly(new Action.Probe(A));
     }
 
@@ -145,13 +181,36 @@ class GroupMonitorCoreTest {
     void stoppingPrimaryHandsOverWithOneAttemptAtATime() {
         probeHealthy(core, LEADER);
         tick(1000, LEADER);
-        var stopping = reported("node-a", new CandidateReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, DataIntegrity.WHOLE, true, ""));
-        var next = new Promote(group.id(), B, new Epoch(7), new Epoch(7), true, PromotionCause.STOPPED, Lsn.NONE);
+        var stopping =
+                reported(
+                        "node-a",
+                        new CandidateReport(
+                                true,
+                                new Epoch(7),
+                                new Epoch(7),
+                                new Lsn(41),
+                                false,
+                                DataIntegrity.WHOLE,
+                                true,
+                                ""));
+        var next =
+                new Promote(
+                        group.id(),
+                        B,
+                        new Epoch(7),
+                        new Epoch(7),
+                        true,
+                        PromotionCause.STOPPED,
+                        Lsn.NONE);
         assertThat(probed(A, stopping, 1001, LEADER)).contains(new Action.SwitchOver(next));
         assertThat(core.decision()).isEqualTo(new HandOver(next));
-        assertThat(tick(1500, LEADER)).as("one at a time").doesNotContain(new Action.SwitchOver(next));
+        assertThat(tick(1500, LEADER))
+                .as("one at a time")
+                .doesNotContain(new Action.SwitchOver(next));
         core.onEvent(new Event.ProposalCompleted(), group, LEADER, at(1600));
-        assertThat(tick(2100, LEADER)).as("a failed switchover is retried").contains(new Action.SwitchOver(next));
+        assertThat(tick(2100, LEADER))
+                .as("a failed switchover is retried")
+                .contains(new Action.SwitchOver(next));
     }
 
     @Test
@@ -159,20 +218,36 @@ class GroupMonitorCoreTest {
         probeHealthy(core, STANDBY);
         failThreeProbes(A, UNRESPONSIVE, replicaWithoutPrimary(), STANDBY);
         assertThat(core.decision()).isInstanceOf(Promote.class);
-        assertThat(tick(5000, STANDBY)).doesNotHaveAnyElementsOfTypes(Action.ProposePromotion.class, Action.RequestPeerProbes.class, Action.Bind.class);
+        assertThat(tick(5000, STANDBY))
+                .doesNotHaveAnyElementsOfTypes(
+                        Action.ProposePromotion.class,
+                        Action.RequestPeerProbes.class,
+                        Action.Bind.class);
     }
 
     @Test
     void leaderStepsDownIfOnlyAPeerReachesThePrimary() {
         probeHealthy(core, LEADER);
-        assertThat(failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER)).contains(new Action.RequestPeerProbes(List.of(A.uri())));
+        assertThat(failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER))
+                .contains(new Action.RequestPeerProbes(List.of(A.uri())));
         assertThat(tick(3901, LEADER)).as("at most once per interval").isEmpty();
-        assertThat(core.onEvent(new Event.ReachedByPeer(A.uri()), group, LEADER, at(3910))).contains(new Action.StepDown(A.uri()));
+        assertThat(core.onEvent(new Event.ReachedByPeer(A.uri()), group, LEADER, at(3910)))
+                .contains(new Action.StepDown(A.uri()));
     }
 
     @Test
     void leaderStepsDownIfOnlyAPeerReachesTheReplicaOfACorruptPrimary() {
-        var corrupt = reported("node-a", new CandidateReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, DataIntegrity.DAMAGED, "row checksum mismatch"));
+        var corrupt =
+                reported(
+                        "node-a",
+                        new CandidateReport(
+                                true,
+                                new Epoch(7),
+                                new Epoch(7),
+                                new Lsn(41),
+                                false,
+                                DataIntegrity.DAMAGED,
+                                "row checksum mismatch"));
         var actions = new ArrayList<Action>();
         for (long at = 0; at <= 3000; at += 1000) {
             tick(at, LEADER);
@@ -181,7 +256,8 @@ class GroupMonitorCoreTest {
         }
         assertThat(core.decision()).isEqualTo(new Keep(A));
         assertThat(actions).contains(new Action.RequestPeerProbes(List.of(B.uri())));
-        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(3910))).contains(new Action.StepDown(B.uri()));
+        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(3910)))
+                .contains(new Action.StepDown(B.uri()));
     }
 
     @Test
@@ -190,9 +266,11 @@ class GroupMonitorCoreTest {
         for (long at = 1000; at <= 4000; at += 1000) {
             tick(at, LEADER);
             probed(A, servingPrimary(), at + 1, LEADER);
-            assertThat(probed(B, UNRESPONSIVE, at + 900, LEADER)).doesNotHaveAnyElementsOfTypes(Action.RequestPeerProbes.class);
+            assertThat(probed(B, UNRESPONSIVE, at + 900, LEADER))
+                    .doesNotHaveAnyElementsOfTypes(Action.RequestPeerProbes.class);
         }
-        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(4910))).doesNotHaveAnyElementsOfTypes(Action.StepDown.class);
+        assertThat(core.onEvent(new Event.ReachedByPeer(B.uri()), group, LEADER, at(4910)))
+                .doesNotHaveAnyElementsOfTypes(Action.StepDown.class);
     }
 
     @Test
@@ -201,7 +279,8 @@ class GroupMonitorCoreTest {
         failThreeProbes(A, UNRESPONSIVE, connectedReplica(), LEADER);
         tick(4000, LEADER);
         probed(A, servingPrimary(), 4001, LEADER);
-        assertThat(core.onEvent(new Event.ReachedByPeer(A.uri()), group, LEADER, at(4002))).isEmpty();
+        assertThat(core.onEvent(new Event.ReachedByPeer(A.uri()), group, LEADER, at(4002)))
+                .isEmpty();
     }
 
     @Test
@@ -210,7 +289,8 @@ class GroupMonitorCoreTest {
         tick(1000, STANDBY);
         core.onEvent(new Event.ProbeRequested("c2", List.of(A.uri())), group, STANDBY, at(1001));
         assertThat(probed(A, servingPrimary(), 1002, STANDBY)).containsExactly(new Action.Probe(A));
-        assertThat(probed(A, servingPrimary(), 1003, STANDBY)).containsExactly(new Action.ReportReachable("c2", A.uri()));
+        assertThat(probed(A, servingPrimary(), 1003, STANDBY))
+                .containsExactly(new Action.ReportReachable("c2", A.uri()));
         core.onEvent(new Event.ProbeRequested("c2", List.of(A.uri())), group, STANDBY, at(1500));
         assertThat(probed(A, UNRESPONSIVE, 1501, STANDBY)).isEmpty();
     }
@@ -219,7 +299,8 @@ class GroupMonitorCoreTest {
     void bindsNewNodeAtAReplicaAddressAndBacksOffAfterRejection() {
         tick(0, LEADER);
         probed(A, servingPrimary(), 1, LEADER);
-        assertThat(probed(B, reported("node-x", connectedReport()), 2, LEADER)).containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
+        assertThat(probed(B, reported("node-x", connectedReport()), 2, LEADER))
+                .containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
         assertThat(tick(3, LEADER)).isEmpty();
         assertThat(core.onEvent(new Event.ProposalCompleted(), group, LEADER, at(4))).isEmpty();
         assertThat(tick(1002, LEADER)).contains(new Action.Bind(B.uri(), new NodeId("node-x")));
@@ -229,41 +310,90 @@ class GroupMonitorCoreTest {
     void anotherNodeAtThePrimarysAddressIsNotThePrimary() {
         tick(0, LEADER);
         probed(A, reported("node-x", connectedReport()), 1, LEADER);
-        assertThat(probed(B, replicaWithoutPrimary(), 2, LEADER)).containsExactly(new Action.ProposePromotion(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
+        assertThat(probed(B, replicaWithoutPrimary(), 2, LEADER))
+                .containsExactly(
+                        new Action.ProposePromotion(
+                                new Promote(
+                                        group.id(),
+                                        B,
+                                        new Epoch(7),
+                                        new Epoch(7),
+                                        false,
+                                        PromotionCause.SILENT,
+                                        Lsn.NONE)));
     }
 
     @Test
     void bindsNodeThatOnlyAPeerReaches() {
         tick(0, STANDBY);
-        assertThat(probed(B, reported("node-x", connectedReport()), 1, STANDBY)).containsExactly(new Action.ReportNewNode(B.uri(), new NodeId("node-x")));
+        assertThat(probed(B, reported("node-x", connectedReport()), 1, STANDBY))
+                .containsExactly(new Action.ReportNewNode(B.uri(), new NodeId("node-x")));
         GroupMonitorCore leader = core(true);
         leader.onEvent(new Event.Tick(), group, LEADER, at(0));
-        assertThat(leader.onEvent(new Event.NodeSeenByPeer(B.uri(), new NodeId("node-x")), group, LEADER, at(2))).containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
+        assertThat(
+                        leader.onEvent(
+                                new Event.NodeSeenByPeer(B.uri(), new NodeId("node-x")),
+                                group,
+                                LEADER,
+                                at(2)))
+                .containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
     }
 
     @Test
     void rejectedNodeDoesNotBlockOtherBindings() {
         MemberImage c = new MemberImage("http://c:1", null);
-        ShardGroupImage three = group(7, A, new ReplicaImage(B, ReplicaState.ACTIVE), new ReplicaImage(c, ReplicaState.STALE));
+        ShardGroupImage three =
+                group(
+                        7,
+                        A,
+                        new ReplicaImage(B, ReplicaState.ACTIVE),
+                        new ReplicaImage(c, ReplicaState.STALE));
         core.onEvent(new Event.Tick(), three, LEADER, at(0));
         core.onEvent(new Event.Probed(A.uri(), servingPrimary()), three, LEADER, at(1));
         var copied = new Event.Probed(B.uri(), reported("node-x", connectedReport()));
-        assertThat(core.onEvent(copied, three, LEADER, at(1))).containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
-        core.onEvent(new Event.Probed(c.uri(), reported("node-c", connectedReport())), three, LEADER, at(2));
-        core.onEvent(new Event.ProposalCompleted(), three, LEADER, at(10)); // rejected as a clone of another node
-        assertThat(core.onEvent(new Event.Tick(), three, LEADER, at(1001))).contains(new Action.Bind(c.uri(), new NodeId("node-c"))).doesNotContain(new Action.Bind(B.uri(), new NodeId("node-x")));
+        assertThat(core.onEvent(copied, three, LEADER, at(1)))
+                .containsExactly(new Action.Bind(B.uri(), new NodeId("node-x")));
+        core.onEvent(
+                new Event.Probed(c.uri(), reported("node-c", connectedReport())),
+                three,
+                LEADER,
+                at(2));
+        // Rejected as a clone of another node.
+        core.onEvent(new Event.ProposalCompleted(), three, LEADER, at(10));
+        assertThat(core.onEvent(new Event.Tick(), three, LEADER, at(1001)))
+                .contains(new Action.Bind(c.uri(), new NodeId("node-c")))
+                .doesNotContain(new Action.Bind(B.uri(), new NodeId("node-x")));
     }
 
     @Test
     void aPromotionComesBeforeTheBindingOfANode() {
         MemberImage c = new MemberImage("http://c:1", null);
-        ShardGroupImage three = group(7, A, new ReplicaImage(c, ReplicaState.STALE), new ReplicaImage(B, ReplicaState.ACTIVE));
+        ShardGroupImage three =
+                group(
+                        7,
+                        A,
+                        new ReplicaImage(c, ReplicaState.STALE),
+                        new ReplicaImage(B, ReplicaState.ACTIVE));
         var newNode = new Event.Probed(c.uri(), reported("node-c", connectedReport()));
         core.onEvent(new Event.Tick(), three, STANDBY, at(0));
         core.onEvent(newNode, three, STANDBY, at(1));
-        core.onEvent(new Event.Probed(A.uri(), reported("node-x", connectedReport())), three, STANDBY, at(1));
+        core.onEvent(
+                new Event.Probed(A.uri(), reported("node-x", connectedReport())),
+                three,
+                STANDBY,
+                at(1));
         core.onEvent(new Event.Probed(B.uri(), replicaWithoutPrimary()), three, STANDBY, at(1));
-        assertThat(core.onEvent(new Event.Tick(), three, LEADER, at(2))).containsExactly(new Action.ProposePromotion(new Promote(group.id(), B, new Epoch(7), new Epoch(7), false, PromotionCause.SILENT, Lsn.NONE)));
+        assertThat(core.onEvent(new Event.Tick(), three, LEADER, at(2)))
+                .containsExactly(
+                        new Action.ProposePromotion(
+                                new Promote(
+                                        group.id(),
+                                        B,
+                                        new Epoch(7),
+                                        new Epoch(7),
+                                        false,
+                                        PromotionCause.SILENT,
+                                        Lsn.NONE)));
     }
 
     @Test
@@ -272,21 +402,34 @@ class GroupMonitorCoreTest {
         failThreeProbes(A, UNRESPONSIVE, replicaWithoutPrimary(), LEADER);
         core.onEvent(new Event.ProposalCompleted(), group, LEADER, at(3905));
         ShardGroupImage promoted = group(8, B, new ReplicaImage(A, ReplicaState.STALE));
-        assertThat(core.onEvent(new Event.Tick(), promoted, LEADER, at(3906))).as("the new primary receives its assignment and is not promoted again").contains(new Action.Probe(B)).doesNotHaveAnyElementsOfTypes(Action.ProposePromotion.class);
+        assertThat(core.onEvent(new Event.Tick(), promoted, LEADER, at(3906)))
+                .as("the new primary receives its assignment and is not promoted again")
+                .contains(new Action.Probe(B))
+                .doesNotHaveAnyElementsOfTypes(Action.ProposePromotion.class);
         assertThat(core.decision()).isNull();
     }
 
     @Test
     void unusablePrimaryIsNotReplaced() {
         probeHealthy(core, LEADER);
-        failThreeProbes(A, new Observation.Unusable("API key rejected"), replicaWithoutPrimary(), LEADER);
+        failThreeProbes(
+                A, new Observation.Unusable("API key rejected"), replicaWithoutPrimary(), LEADER);
         assertThat(tick(5000, LEADER)).doesNotHaveAnyElementsOfTypes(Action.ProposePromotion.class);
-        assertThat(core.decision()).as("the primary does not count as working either").isInstanceOf(FailureUnconfirmed.class);
+        assertThat(core.decision())
+                .as("the primary does not count as working either")
+                .isInstanceOf(FailureUnconfirmed.class);
         assertThat(core.isUnhealthy(A.uri())).isFalse();
     }
 
-    /** Fails three consecutive probes of one member while B keeps responding. Returns the actions after the last probe. */
-    private List<Action> failThreeProbes(MemberImage member, Observation failure, Observation replicaResult, Optional<LeaseEpoch> lease) {
+    /**
+     * Fails three consecutive probes of one member while B keeps responding. Returns the actions
+     * after the last probe.
+     */
+    private List<Action> failThreeProbes(
+            MemberImage member,
+            Observation failure,
+            Observation replicaResult,
+            Optional<LeaseEpoch> lease) {
         List<Action> last = List.of();
         for (long at = 1000; at <= 3000; at += 1000) {
             tick(at, lease);
@@ -306,20 +449,34 @@ class GroupMonitorCoreTest {
         return core.onEvent(new Event.Tick(), group, lease, at(millis));
     }
 
-    private List<Action> probed(MemberImage member, Observation observation, long millis, Optional<LeaseEpoch> lease) {
+    private List<Action> probed(
+            MemberImage member, Observation observation, long millis, Optional<LeaseEpoch> lease) {
         return core.onEvent(new Event.Probed(member.uri(), observation), group, lease, at(millis));
     }
 
     private static GroupMonitorCore core(boolean fast) {
-        return new GroupMonitorCore(new GroupMonitorCore.Settings(Duration.ofSeconds(1), fast), NodeBreaker.registry(3));
+        return new GroupMonitorCore(
+                new GroupMonitorCore.Settings(Duration.ofSeconds(1), fast),
+                NodeBreaker.registry(3));
     }
 
-    private static ShardGroupImage group(long epoch, MemberImage primary, ReplicaImage... replicas) {
-        return new ShardGroupImage(new ShardGroupId("sg0"), primary, new Epoch(epoch), epoch, List.of(replicas));
+    private static ShardGroupImage group(
+            long epoch, MemberImage primary, ReplicaImage... replicas) {
+        return new ShardGroupImage(
+                new ShardGroupId("sg0"), primary, new Epoch(epoch), epoch, List.of(replicas));
     }
 
     private static Observation servingPrimary() {
-        return reported("node-a", new CandidateReport(true, new Epoch(7), new Epoch(7), new Lsn(41), false, DataIntegrity.WHOLE, ""));
+        return reported(
+                "node-a",
+                new CandidateReport(
+                        true,
+                        new Epoch(7),
+                        new Epoch(7),
+                        new Lsn(41),
+                        false,
+                        DataIntegrity.WHOLE,
+                        ""));
     }
 
     private static Observation connectedReplica() {
@@ -327,11 +484,21 @@ class GroupMonitorCoreTest {
     }
 
     private static Observation replicaWithoutPrimary() {
-        return reported("node-b", new CandidateReport(false, new Epoch(7), Epoch.NONE, new Lsn(41), true, DataIntegrity.WHOLE, ""));
+        return reported(
+                "node-b",
+                new CandidateReport(
+                        false,
+                        new Epoch(7),
+                        Epoch.NONE,
+                        new Lsn(41),
+                        true,
+                        DataIntegrity.WHOLE,
+                        ""));
     }
 
     private static CandidateReport connectedReport() {
-        return new CandidateReport(false, new Epoch(7), Epoch.NONE, new Lsn(41), false, DataIntegrity.WHOLE, "");
+        return new CandidateReport(
+                false, new Epoch(7), Epoch.NONE, new Lsn(41), false, DataIntegrity.WHOLE, "");
     }
 
     private static Observation reported(String node, CandidateReport report) {

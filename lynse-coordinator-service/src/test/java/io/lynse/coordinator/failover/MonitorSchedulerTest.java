@@ -20,16 +20,19 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses a group of one node. */
 class MonitorSchedulerTest {
 
-    private static final String NODE = "http://heartbeat:1"; // in-process server names are global to the JVM
+    // in-process server names are global to the JVM.
+    private static final String NODE = "http://heartbeat:1";
     private static final String COORDINATOR = "http://coordinator:1";
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final int PROBES = 40;
@@ -41,18 +44,27 @@ class MonitorSchedulerTest {
     /** Each attempt reads the metadata and logs a warning, and the failure can persist for days. */
     @Test
     void failedReconciliationBacksOff() {
-        try (var _ = new FakeShard(NODE, "node"); var shards = ShardClients.overChannels(FakeShard::channel)) {
+        try (var _ = new FakeShard(NODE, "node");
+                var shards = ShardClients.overChannels(FakeShard::channel)) {
             NodeProbe probe = NodeProbe.over(shards, Tls.NONE);
-            NodeProbe counted = (uri, assignment, _) -> {
-                probes.incrementAndGet();
-                return probe.probe(uri, assignment, LONG);
-            };
-            try (var scheduler = new MonitorScheduler(context(counted, shards, LONG), NodeBreaker.registry(3), _ -> fail(), new GroupMonitorCore.Settings(Duration.ofMillis(20), true))) {
+            NodeProbe counted =
+                    (uri, assignment, _) -> {
+                        probes.incrementAndGet();
+                        return probe.probe(uri, assignment, LONG);
+                    };
+            try (var scheduler =
+                    new MonitorScheduler(
+                            context(counted, shards, LONG),
+                            NodeBreaker.registry(3),
+                            _ -> fail(),
+                            new GroupMonitorCore.Settings(Duration.ofMillis(20), true))) {
                 scheduler.start();
                 await().atMost(LONG).until(() -> attempts.get() > 0);
                 int before = probes.get();
                 await().atMost(LONG).until(() -> probes.get() >= before + PROBES);
-                assertThat(attempts.get()).as("one attempt, or a few if the machine paused").isLessThan(PROBES / 4);
+                assertThat(attempts.get())
+                        .as("one attempt, or a few if the machine paused")
+                        .isLessThan(PROBES / 4);
             }
         }
     }
@@ -61,28 +73,53 @@ class MonitorSchedulerTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void hungNodeDoesNotBlockStartup() {
-        NodeProbe hanging = (_, _, timeout) -> {
-            try {
-                Thread.sleep(timeout);
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-            }
-            return new ProbeResult.Unresponsive("timed out");
-        };
+        NodeProbe hanging =
+                (_, _, timeout) -> {
+                    try {
+                        Thread.sleep(timeout);
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                    return new ProbeResult.Unresponsive("timed out");
+                };
         var interval = Duration.ofMillis(50);
         try (var shards = ShardClients.overChannels(FakeShard::channel);
-                var scheduler = new MonitorScheduler(context(hanging, shards, interval.multipliedBy(3)), NodeBreaker.registry(3), _ -> fail(), new GroupMonitorCore.Settings(interval, true))) {
+                var scheduler =
+                        new MonitorScheduler(
+                                context(hanging, shards, interval.multipliedBy(3)),
+                                NodeBreaker.registry(3),
+                                _ -> fail(),
+                                new GroupMonitorCore.Settings(interval, true))) {
             scheduler.start();
-            assertThat(health.node(NODE)).hasValueSatisfying(node -> assertThat(node.isHealthy()).isFalse());
+            assertThat(health.node(NODE))
+                    .hasValueSatisfying(node -> assertThat(node.isHealthy()).isFalse());
         }
     }
 
     private MonitorContext context(NodeProbe probe, ShardClients shards, Duration detectionTime) {
-        var group = new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage(NODE, null), new Epoch(1), 1, List.of());
-        var authority = new InMemoryAuthority(ClusterImage.initial("cluster", 8, Durability.DEFAULT, List.of(group)));
+        var group =
+                new ShardGroupImage(
+                        new ShardGroupId("sg0"),
+                        new MemberImage(NODE, null),
+                        new Epoch(1),
+                        1,
+                        List.of());
+        var authority =
+                new InMemoryAuthority(
+                        ClusterImage.initial("cluster", 8, Durability.DEFAULT, List.of(group)));
         var promotions = new PromotionStats();
-        return new MonitorContext(authority, FixedLeadership.alone(), new RecordingPeers(), probe, new Switchover(authority, shards, promotions, COORDINATOR), promotions,
-                health, new HybridClock(System::currentTimeMillis), new PendingAlarms(health), COORDINATOR, detectionTime);
+        return new MonitorContext(
+                authority,
+                FixedLeadership.alone(),
+                new RecordingPeers(),
+                probe,
+                new Switchover(authority, shards, promotions, COORDINATOR),
+                promotions,
+                health,
+                new HybridClock(System::currentTimeMillis),
+                new PendingAlarms(health),
+                COORDINATOR,
+                detectionTime);
     }
 
     private void fail() {

@@ -3,26 +3,29 @@ package io.lynse.coordinator.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.util.List;
+
 class NodeBreakerTest {
 
-    // One letter per probe: s succeeds and f fails. A capital letter means that the node is unhealthy after that probe.
-    static final List<Arguments> TABLE = List.of(
-            arguments(3, "sss"),
-            arguments(3, "ffF"),
-            arguments(3, "ffsffF"),
-            arguments(3, "fsfsfsff"),
-            arguments(3, "ffFFFFs"),
-            arguments(3, "ffFsffF"),
-            arguments(3, "ffFFsfsffFFFs"),
-            arguments(1, "Fs"),
-            arguments(1, "FFFsF"),
-            arguments(5, "sffffFFsffff"));
+    // One letter per probe: s succeeds and f fails. A capital letter means that the node is
+    // unhealthy after that probe.
+    static final List<Arguments> TABLE =
+            List.of(
+                    arguments(3, "sss"),
+                    arguments(3, "ffF"),
+                    arguments(3, "ffsffF"),
+                    arguments(3, "fsfsfsff"),
+                    arguments(3, "ffFFFFs"),
+                    arguments(3, "ffFsffF"),
+                    arguments(3, "ffFFsfsffFFFs"),
+                    arguments(1, "Fs"),
+                    arguments(1, "FFFsF"),
+                    arguments(5, "sffffFFsffff"));
 
     @ParameterizedTest(name = "{0} failures: {1}")
     @FieldSource("TABLE")
@@ -31,7 +34,8 @@ class NodeBreakerTest {
         var seen = new StringBuilder();
         for (char probe : probes.toCharArray()) {
             breaker.record(Character.toLowerCase(probe) == 's');
-            seen.append(breaker.isOpen() ? Character.toUpperCase(probe) : Character.toLowerCase(probe));
+            seen.append(
+                    breaker.isOpen() ? Character.toUpperCase(probe) : Character.toLowerCase(probe));
         }
         assertThat(seen.toString()).isEqualTo(probes);
     }

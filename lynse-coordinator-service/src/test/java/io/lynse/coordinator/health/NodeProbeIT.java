@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -23,6 +24,13 @@ import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,18 +43,23 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests gRPC and HTTP probes over real sockets. The gRPC port is closed unless a test opens it. */
 class NodeProbeIT {
 
     private static final ShardGroupImage GROUP =
-            new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of());
-    private static final GroupAssignment ASSIGNMENT = new GroupAssignment(ClusterImage.initial("c", 1, Durability.DEFAULT, List.of(GROUP)), GROUP, "http://c:7637", List.of());
+            new ShardGroupImage(
+                    new ShardGroupId("sg0"),
+                    new MemberImage("http://a:1", null),
+                    new Epoch(1),
+                    1,
+                    List.of());
+    private static final GroupAssignment ASSIGNMENT =
+            new GroupAssignment(
+                    ClusterImage.initial("c", 1, Durability.DEFAULT, List.of(GROUP)),
+                    GROUP,
+                    "http://c:7637",
+                    List.of());
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final ShardClients shards = ShardClients.overNetwork(null, Tls.NONE);
@@ -67,7 +80,10 @@ class NodeProbeIT {
         node.start();
     }
 
-    /** Reads the request before responding, as a real node does. The JDK's default 404 closes the connection, which can fail a client that is still sending. */
+    /**
+     * Reads the request before responding, as a real node does. The JDK's default 404 closes the
+     * connection, which can fail a client that is still sending.
+     */
     private static void respond(HttpExchange exchange, int code) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
@@ -85,48 +101,82 @@ class NodeProbeIT {
     @Test
     void reportsNodeThatRespondsOnlyOverHttp() {
         assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
-                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("responds over HTTP but not over gRPC").contains("Connection refused"));
+                .isInstanceOfSatisfying(
+                        ProbeResult.HttpOnly.class,
+                        only ->
+                                assertThat(only.reason())
+                                        .contains("responds over HTTP but not over gRPC")
+                                        .contains("Connection refused"));
     }
 
     @Test
     void reportsApiKeyRejectedOverHttp() {
         node.createContext(GrpcWeb.PATH, exchange -> respond(exchange, 401));
         assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
-                .isInstanceOfSatisfying(ProbeResult.HttpOnly.class, only -> assertThat(only.reason()).contains("the node rejected this coordinator's API key"));
+                .isInstanceOfSatisfying(
+                        ProbeResult.HttpOnly.class,
+                        only ->
+                                assertThat(only.reason())
+                                        .contains("the node rejected this coordinator's API key"));
     }
 
     @Test
     void liveProcessWithHungMemberIsUnresponsive() {
         node.createContext(GrpcWeb.PATH, _ -> LockSupport.park());
         assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
-                .isInstanceOfSatisfying(ProbeResult.Unresponsive.class, unresponsive -> assertThat(unresponsive.reason()).contains("the process is running"));
+                .isInstanceOfSatisfying(
+                        ProbeResult.Unresponsive.class,
+                        unresponsive ->
+                                assertThat(unresponsive.reason())
+                                        .contains("the process is running"));
     }
 
     @Test
     void nodeWithFailingHealthCheckIsUnresponsive() {
         status = 500;
-        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.Unresponsive.class);
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
+                .isInstanceOf(ProbeResult.Unresponsive.class);
     }
 
     @Test
     void reportsNodeThatRequiresTls() {
         status = 400;
-        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> {
-            assertThat(rejected.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
-            assertThat(rejected.reason()).contains("the node requires TLS");
-        });
+        assertThat(probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, TIMEOUT))
+                .isInstanceOfSatisfying(
+                        ProbeResult.Rejected.class,
+                        rejected -> {
+                            assertThat(rejected.state()).isEqualTo(NodeState.WRONG_CERTIFICATE);
+                            assertThat(rejected.reason()).contains("the node requires TLS");
+                        });
     }
 
     @ParameterizedTest
-    @CsvSource({"https, WRONG_CERTIFICATE, it shows no certificate", "http, WRONG_VERSION, it speaks another version of the protocol"})
-    void reportsIncompatibleGrpcServer(String scheme, NodeState state, String reason) throws IOException {
-        Server foreignServer = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).build().start();
+    @CsvSource({
+        "https, WRONG_CERTIFICATE, it shows no certificate",
+        "http, WRONG_VERSION, it speaks another version of the protocol"
+    })
+    void reportsIncompatibleGrpcServer(String scheme, NodeState state, String reason)
+            throws IOException {
+        Server foreignServer =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .build()
+                        .start();
         try {
-            assertThat(probe.probe(scheme + "://127.0.0.1:" + GrpcPort.httpPort(foreignServer.getPort()), ASSIGNMENT, TIMEOUT)).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> {
-                assertThat(rejected.state()).isEqualTo(state);
-                assertThat(rejected.reason()).contains(reason);
-                assertThat(rejected.isAlive()).isTrue();
-            });
+            assertThat(
+                            probe.probe(
+                                    scheme
+                                            + "://127.0.0.1:"
+                                            + GrpcPort.httpPort(foreignServer.getPort()),
+                                    ASSIGNMENT,
+                                    TIMEOUT))
+                    .isInstanceOfSatisfying(
+                            ProbeResult.Rejected.class,
+                            rejected -> {
+                                assertThat(rejected.state()).isEqualTo(state);
+                                assertThat(rejected.reason()).contains(reason);
+                                assertThat(rejected.isAlive()).isTrue();
+                            });
         } finally {
             foreignServer.shutdownNow();
         }
@@ -137,8 +187,14 @@ class NodeProbeIT {
     void reportsPlaintextNodeAtHttpsAddress() throws IOException {
         try (var plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> respondInPlaintext(plain));
-            ProbeResult result = probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, TIMEOUT);
-            assertThat(result).isInstanceOfSatisfying(ProbeResult.Rejected.class, rejected -> assertThat(rejected.reason()).contains("the node does not use TLS"));
+            ProbeResult result =
+                    probe.probe("https://127.0.0.1:" + plain.getLocalPort(), ASSIGNMENT, TIMEOUT);
+            assertThat(result)
+                    .isInstanceOfSatisfying(
+                            ProbeResult.Rejected.class,
+                            rejected ->
+                                    assertThat(rejected.reason())
+                                            .contains("the node does not use TLS"));
         }
     }
 
@@ -147,7 +203,10 @@ class NodeProbeIT {
         while (!plain.isClosed()) {
             try (Socket caller = plain.accept()) {
                 caller.getInputStream().read(new byte[1 << 14]);
-                caller.getOutputStream().write("HTTP/1.1 400 \r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                caller.getOutputStream()
+                        .write(
+                                "HTTP/1.1 400 \r\nConnection: close\r\n\r\n"
+                                        .getBytes(StandardCharsets.US_ASCII));
             } catch (IOException gone) {
                 // The client disconnected, or the server socket was closed.
             }
@@ -161,7 +220,10 @@ class NodeProbeIT {
             port = free.getLocalPort();
         }
         ProbeResult result = probe.probe(uri(port), ASSIGNMENT, TIMEOUT);
-        assertThat(result).isInstanceOfSatisfying(ProbeResult.ConnectionRefused.class, gone -> assertThat(gone.reason()).contains("connection refused"));
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        ProbeResult.ConnectionRefused.class,
+                        gone -> assertThat(gone.reason()).contains("connection refused"));
         assertThat(result.isAlive()).isFalse();
     }
 
@@ -169,21 +231,38 @@ class NodeProbeIT {
     @Test
     void detectsDeathDuringAProbeImmediately() throws IOException {
         var dying = new AtomicReference<Server>();
-        dying.set(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).addService(new ShardGrpc.ShardImplBase() {
-            @Override
-            public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-                dying.get().shutdownNow();
-            }
-        }).build().start());
-        assertThat(probe.probe(uri(GrpcPort.httpPort(dying.get().getPort())), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.ConnectionRefused.class);
+        dying.set(
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(
+                                new ShardGrpc.ShardImplBase() {
+                                    @Override
+                                    public void probe(
+                                            ProbeRequest request,
+                                            StreamObserver<ProbeReply> reply) {
+                                        dying.get().shutdownNow();
+                                    }
+                                })
+                        .build()
+                        .start());
+        assertThat(probe.probe(uri(GrpcPort.httpPort(dying.get().getPort())), ASSIGNMENT, TIMEOUT))
+                .isInstanceOf(ProbeResult.ConnectionRefused.class);
     }
 
-    /** A node that is shutting down or overloaded does this. The process counts as dead only if both ports refuse connections. */
+    /**
+     * A node that is shutting down or overloaded does this. The process counts as dead only if both
+     * ports refuse connections.
+     */
     @Test
     void nodeThatClosesAcceptedConnectionsIsUnresponsive() throws IOException {
         try (var grpc = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> hangUp(grpc));
-            assertThat(probe.probe(uri(GrpcPort.httpPort(grpc.getLocalPort())), ASSIGNMENT, TIMEOUT)).isInstanceOf(ProbeResult.Unresponsive.class);
+            assertThat(
+                            probe.probe(
+                                    uri(GrpcPort.httpPort(grpc.getLocalPort())),
+                                    ASSIGNMENT,
+                                    TIMEOUT))
+                    .isInstanceOf(ProbeResult.Unresponsive.class);
         }
     }
 
@@ -199,7 +278,13 @@ class NodeProbeIT {
 
     @Test
     void toleratesATinyTimeout() {
-        assertThatCode(() -> probe.probe(uri(node.getAddress().getPort()), ASSIGNMENT, Duration.ofNanos(3))).doesNotThrowAnyException();
+        assertThatCode(
+                        () ->
+                                probe.probe(
+                                        uri(node.getAddress().getPort()),
+                                        ASSIGNMENT,
+                                        Duration.ofNanos(3)))
+                .doesNotThrowAnyException();
     }
 
     private static String uri(int port) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class ReplicationLagTest {
 
@@ -50,9 +52,12 @@ class ReplicationLagTest {
     @Test
     void lagTimeIsCappedByTheSampleLimit() {
         lag.recordMember(B, new Lsn(1));
-        for (int second = 0; second < 5_000; second++) lag.recordPrimary(new Lsn(2 + second), second * SECOND);
+        for (int second = 0; second < 5_000; second++) {
+            lag.recordPrimary(new Lsn(2 + second), second * SECOND);
+        }
         assertThat(lag.lagOf(B, 5_000 * SECOND).orElseThrow().entries()).isEqualTo(5_000);
-        assertThat(lag.lagOf(B, 5_000 * SECOND).orElseThrow().time()).isBetween(Duration.ofSeconds(1_000), Duration.ofSeconds(1_100));
+        assertThat(lag.lagOf(B, 5_000 * SECOND).orElseThrow().time())
+                .isBetween(Duration.ofSeconds(1_000), Duration.ofSeconds(1_100));
     }
 
     @Test

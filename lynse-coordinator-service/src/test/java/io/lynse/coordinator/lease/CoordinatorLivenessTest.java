@@ -13,9 +13,11 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /** The lease lasts 6 s. Times are seconds on one coordinator's clock. */
 class CoordinatorLivenessTest {
@@ -25,9 +27,20 @@ class CoordinatorLivenessTest {
     private static final LeaseImage.Holder OTHER = new LeaseImage.Holder("c2", "z");
     private static final LeaseEpoch FIRST = LeaseEpoch.NONE.next();
 
-    private ClusterImage image = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(
-            new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())));
-    private final CoordinatorLiveness liveness = new CoordinatorLiveness(Duration.ofSeconds(6), ME, null);
+    private ClusterImage image =
+            ClusterImage.initial(
+                    "cluster-1",
+                    8,
+                    Durability.DEFAULT,
+                    List.of(
+                            new ShardGroupImage(
+                                    new ShardGroupId("sg0"),
+                                    new MemberImage("http://a:1", null),
+                                    new Epoch(1),
+                                    1,
+                                    List.of())));
+    private final CoordinatorLiveness liveness =
+            new CoordinatorLiveness(Duration.ofSeconds(6), ME, null);
 
     @Test
     void coordinatorIsAliveForOneLeaseAfterAHeartbeat() {
@@ -84,7 +97,8 @@ class CoordinatorLivenessTest {
     void reportsOlderDuplicateWhileItIsAlive() {
         announced(DUPLICATE, 1, at(0));
         announced(ME, 1, at(1));
-        assertThat(liveness.olderDuplicate(at(5.9)).map(CoordinatorImage::process)).contains(DUPLICATE);
+        assertThat(liveness.olderDuplicate(at(5.9)).map(CoordinatorImage::process))
+                .contains(DUPLICATE);
         assertThat(liveness.olderDuplicate(at(6))).isEmpty();
     }
 
@@ -101,7 +115,8 @@ class CoordinatorLivenessTest {
         announced(OTHER, 4, at(0));
         announced(ME, 1, at(0));
         assertThat(liveness.retireInactiveCommand(at(59.9))).isEmpty();
-        assertThat(liveness.retireInactiveCommand(at(60))).contains(new Command.RetireCoordinator(OTHER, 4));
+        assertThat(liveness.retireInactiveCommand(at(60)))
+                .contains(new Command.RetireCoordinator(OTHER, 4));
     }
 
     @Test
@@ -116,7 +131,11 @@ class CoordinatorLivenessTest {
     }
 
     private void announced(LeaseImage.Holder process, long times, long now) {
-        image = image.apply(new MetadataRecord.CoordinatorAnnounced(new CoordinatorImage(process, "http://" + process.coordinator() + ":1", times)));
+        image =
+                image.apply(
+                        new MetadataRecord.CoordinatorAnnounced(
+                                new CoordinatorImage(
+                                        process, "http://" + process.coordinator() + ":1", times)));
         liveness.observe(image, now);
     }
 

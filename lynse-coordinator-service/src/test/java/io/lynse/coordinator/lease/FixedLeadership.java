@@ -2,10 +2,12 @@ package io.lynse.coordinator.lease;
 
 import io.lynse.error.LynseError;
 import io.lynse.metadata.LeaseEpoch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** A {@link Leadership} that the test controls. It records the reason for stepping down. */
 public final class FixedLeadership implements Leadership {
@@ -45,7 +47,8 @@ public final class FixedLeadership implements Leadership {
 
     @Override
     public LynseError noLeaderError() {
-        return new LynseError.Unavailable("no active coordinator leader is available", Duration.ofSeconds(1));
+        return new LynseError.Unavailable(
+                "no active coordinator leader is available", Duration.ofSeconds(1));
     }
 
     @Override

@@ -19,45 +19,78 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 
-/** Tests coordinators that share metadata and a fake clock. A lease lasts 5 s, of which the holder uses 4 s. */
+/**
+ * Tests coordinators that share metadata and a fake clock. A lease lasts 5 s, of which the holder
+ * uses 4 s.
+ */
 class LeaseControllerTest {
 
     private static final LeaseEpoch FIRST = LeaseEpoch.NONE.next();
 
     private long now;
-    private final InMemoryAuthority metadata = new InMemoryAuthority(ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(
-            new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of()))));
+    private final InMemoryAuthority metadata =
+            new InMemoryAuthority(
+                    ClusterImage.initial(
+                            "cluster-1",
+                            8,
+                            Durability.DEFAULT,
+                            List.of(
+                                    new ShardGroupImage(
+                                            new ShardGroupId("sg0"),
+                                            new MemberImage("http://a:1", null),
+                                            new Epoch(1),
+                                            1,
+                                            List.of()))));
     private final LeaseController c1 = newController("c1", "x");
     private final LeaseController c2 = newController("c2", "y");
 
     @Test
     void singleCoordinatorAnnouncesItselfAndBecomesLeader() {
         pollUntilIdle(c1);
-        assertThat(metadata.commands()).containsExactly(
-                new Command.AnnounceCoordinator(holder("c1", "x"), "http://c1:1"), new Command.AcquireLease(holder("c1", "x"), LeaseEpoch.NONE, 0));
+        assertThat(metadata.commands())
+                .containsExactly(
+                        new Command.AnnounceCoordinator(holder("c1", "x"), "http://c1:1"),
+                        new Command.AcquireLease(holder("c1", "x"), LeaseEpoch.NONE, 0));
         assertThat(c1.heldLease()).contains(FIRST);
         assertThat(c1.status().role()).isEqualTo(CoordinatorRole.SINGLE);
-        assertThat(c1.status().leader()).isNotNull().satisfies(leader -> {
-            assertThat(leader.id()).isEqualTo("c1");
-            assertThat(leader.uri()).isEqualTo("http://c1:1");
-            assertThat(leader.self()).isTrue();
-            assertThat(Duration.between(leader.updatedAt(), leader.expiresAt())).isEqualTo(Duration.ofSeconds(5));
-        });
+        assertThat(c1.status().leader())
+                .isNotNull()
+                .satisfies(
+                        leader -> {
+                            assertThat(leader.id()).isEqualTo("c1");
+                            assertThat(leader.uri()).isEqualTo("http://c1:1");
+                            assertThat(leader.self()).isTrue();
+                            assertThat(Duration.between(leader.updatedAt(), leader.expiresAt()))
+                                    .isEqualTo(Duration.ofSeconds(5));
+                        });
     }
 
-    /** Other coordinators could not find an unregistered leader. It takes a slot once the others have long been inactive. */
+    /**
+     * Other coordinators could not find an unregistered leader. It takes a slot once the others
+     * have long been inactive.
+     */
     @Test
     void unregisteredCoordinatorDoesNotBecomeLeader() {
-        for (int i = 0; i < Decision.COORDINATORS_MAX; i++) metadata.propose(new Command.AnnounceCoordinator(holder("other" + i, "x"), "http://other:1"), deadline());
+        for (int i = 0; i < Decision.COORDINATORS_MAX; i++) {
+            metadata.propose(
+                    new Command.AnnounceCoordinator(holder("other" + i, "x"), "http://other:1"),
+                    deadline());
+        }
         pollUntilIdle(c1);
         assertThat(c1.heldLease()).isEmpty();
         assertThat(metadata.image().lease()).isEqualTo(LeaseImage.NONE);
-        assertThat(c1.noLeaderError().message()).contains("the cluster already has the maximum of " + Decision.COORDINATORS_MAX + " coordinators");
+        assertThat(c1.noLeaderError().message())
+                .contains(
+                        "the cluster already has the maximum of "
+                                + Decision.COORDINATORS_MAX
+                                + " coordinators");
         advanceSeconds(49.9);
         pollUntilIdle(c1);
         assertThat(c1.heldLease()).isEmpty();
@@ -67,7 +100,8 @@ class LeaseControllerTest {
         advanceSeconds(2);
         pollUntilIdle(c1);
         assertThat(c1.heldLease()).isPresent();
-        assertThat(c1.noLeaderError().message()).isEqualTo("no active coordinator leader is available");
+        assertThat(c1.noLeaderError().message())
+                .isEqualTo("no active coordinator leader is available");
     }
 
     @Test
@@ -75,10 +109,13 @@ class LeaseControllerTest {
         pollUntilIdle(c1, c2, c1);
         assertThat(c1.status().role()).isEqualTo(CoordinatorRole.LEADER);
         assertThat(c2.status().role()).isEqualTo(CoordinatorRole.STANDBY);
-        assertThat(c2.awaitLeader(Deadline.after(Duration.ZERO))).isNotNull().satisfies(leader -> {
-            assertThat(leader.uri()).isEqualTo("http://c1:1");
-            assertThat(leader.self()).isFalse();
-        });
+        assertThat(c2.awaitLeader(Deadline.after(Duration.ZERO)))
+                .isNotNull()
+                .satisfies(
+                        leader -> {
+                            assertThat(leader.uri()).isEqualTo("http://c1:1");
+                            assertThat(leader.self()).isFalse();
+                        });
     }
 
     @Test
@@ -90,7 +127,8 @@ class LeaseControllerTest {
             pollUntilIdle(c1, c2);
         }
         assertThat(c1.heldLease()).contains(FIRST);
-        // Over 15 s, expect one renewal per second and three announcements per lease from the standby.
+        // Over 15 s, expect one renewal per second and three announcements per lease from the
+        // standby.
         assertThat(metadata.commands().size() - before).isBetween(20, 25);
     }
 
@@ -133,7 +171,10 @@ class LeaseControllerTest {
     void duplicateProcessStaysStandby() {
         LeaseController duplicate = newController("c2", "again");
         pollUntilIdle(c1, c2, duplicate);
-        assertThat(duplicate.status().olderDuplicate()).isNotNull().extracting(CoordinatorImage::process).isEqualTo(holder("c2", "y"));
+        assertThat(duplicate.status().olderDuplicate())
+                .isNotNull()
+                .extracting(CoordinatorImage::process)
+                .isEqualTo(holder("c2", "y"));
         assertThat(c2.status().olderDuplicate()).isNull();
         c1.stepDown("test");
         pollUntilIdle(c1, duplicate, c1, duplicate);
@@ -156,7 +197,13 @@ class LeaseControllerTest {
 
     @Test
     void closeReleasesTheLeaseAndDeregisters() {
-        LeaseController alone = new LeaseController(metadata, holder("c1", "started"), null, "http://c1:1", LeaseCore.Settings.DEFAULT);
+        LeaseController alone =
+                new LeaseController(
+                        metadata,
+                        holder("c1", "started"),
+                        null,
+                        "http://c1:1",
+                        LeaseCore.Settings.DEFAULT);
         alone.start();
         assertThat(alone.heldLease()).contains(FIRST);
         alone.close();
@@ -176,7 +223,8 @@ class LeaseControllerTest {
         }
         assertThat(metadata.image().coordinators().keySet()).containsExactly(holder("c1", "x"));
         pollUntilIdle(c2);
-        assertThat(metadata.image().coordinators().keySet()).containsExactly(holder("c1", "x"), holder("c2", "y"));
+        assertThat(metadata.image().coordinators().keySet())
+                .containsExactly(holder("c1", "x"), holder("c2", "y"));
     }
 
     @Test
@@ -197,7 +245,14 @@ class LeaseControllerTest {
     @Test
     void restartedCoordinatorDoesNotWaitForItsPredecessor() {
         pollUntilIdle(c1);
-        LeaseController restarted = new LeaseController(metadata, holder("c1", "again"), holder("c1", "x"), "http://c1:1", LeaseCore.Settings.DEFAULT, () -> now);
+        LeaseController restarted =
+                new LeaseController(
+                        metadata,
+                        holder("c1", "again"),
+                        holder("c1", "x"),
+                        "http://c1:1",
+                        LeaseCore.Settings.DEFAULT,
+                        () -> now);
         pollUntilIdle(restarted);
         assertThat(restarted.heldLease()).contains(FIRST.next());
         assertThat(restarted.status().role()).isEqualTo(CoordinatorRole.SINGLE);
@@ -209,7 +264,14 @@ class LeaseControllerTest {
         pollUntilIdle(c1, c2);
         c1.stepDown("test");
         pollUntilIdle(c1, c2);
-        LeaseController restarted = new LeaseController(metadata, holder("c1", "again"), holder("c1", "x"), "http://c1:1", LeaseCore.Settings.DEFAULT, () -> now);
+        LeaseController restarted =
+                new LeaseController(
+                        metadata,
+                        holder("c1", "again"),
+                        holder("c1", "x"),
+                        "http://c1:1",
+                        LeaseCore.Settings.DEFAULT,
+                        () -> now);
         pollUntilIdle(restarted);
         assertThat(restarted.heldLease()).isEmpty();
         assertThat(c2.heldLease()).contains(FIRST.next());
@@ -219,7 +281,14 @@ class LeaseControllerTest {
     @Test
     void aThirdProcessWithTheIdNeverLeadsBesideTheRestartedOne() {
         pollUntilIdle(c1);
-        LeaseController restarted = new LeaseController(metadata, holder("c1", "again"), holder("c1", "x"), "http://c1:1", LeaseCore.Settings.DEFAULT, () -> now);
+        LeaseController restarted =
+                new LeaseController(
+                        metadata,
+                        holder("c1", "again"),
+                        holder("c1", "x"),
+                        "http://c1:1",
+                        LeaseCore.Settings.DEFAULT,
+                        () -> now);
         pollUntilIdle(restarted);
         LeaseController third = newController("c1", "beside");
         pollUntilIdle(third);
@@ -233,7 +302,8 @@ class LeaseControllerTest {
     void aCommandIsDecidedUnderTheLease() {
         pollUntilIdle(c1);
         new LeaderCommands(metadata, c1).propose(new Command.CreateDatabase("db"), deadline());
-        assertThat(metadata.commands()).endsWith(new Command.UnderLease(FIRST, new Command.CreateDatabase("db")));
+        assertThat(metadata.commands())
+                .endsWith(new Command.UnderLease(FIRST, new Command.CreateDatabase("db")));
     }
 
     /** The operator needs the cause in order to fix it. */
@@ -241,18 +311,23 @@ class LeaseControllerTest {
     void noLeaderErrorIncludesTheMetadataFailure() {
         metadata.setUnavailable(true);
         c1.poll();
-        assertThat(c1.noLeaderError().message()).isEqualTo("no active coordinator leader is available: simulated metadata outage");
+        assertThat(c1.noLeaderError().message())
+                .isEqualTo("no active coordinator leader is available: simulated metadata outage");
         metadata.setUnavailable(false);
         advanceSeconds(2);
         pollUntilIdle(c1);
-        assertThat(c1.noLeaderError().message()).isEqualTo("no active coordinator leader is available");
+        assertThat(c1.noLeaderError().message())
+                .isEqualTo("no active coordinator leader is available");
     }
 
     @Test
     void standbyProposesNothing() {
         pollUntilIdle(c1, c2);
         List<Command> before = metadata.commands();
-        assertNoLeader(() -> new LeaderCommands(metadata, c2).propose(new Command.CreateDatabase("db"), deadline()));
+        assertNoLeader(
+                () ->
+                        new LeaderCommands(metadata, c2)
+                                .propose(new Command.CreateDatabase("db"), deadline()));
         assertThat(metadata.commands()).isEqualTo(before);
     }
 
@@ -263,15 +338,31 @@ class LeaseControllerTest {
         c1.stepDown("test");
         pollUntilIdle(c1, c2);
         ClusterImage before = metadata.image();
-        assertNoLeader(() -> new LeaderCommands(metadata, new FixedLeadership(FIRST)).propose(new Command.CreateDatabase("db"), deadline()));
+        assertNoLeader(
+                () ->
+                        new LeaderCommands(metadata, new FixedLeadership(FIRST))
+                                .propose(new Command.CreateDatabase("db"), deadline()));
         assertThat(metadata.image()).isEqualTo(before);
     }
 
     @Test
     void commandRejectionIsPassedToTheCaller() {
         pollUntilIdle(c1);
-        assertThatThrownBy(() -> new LeaderCommands(metadata, c1).propose(new Command.Promote(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), new Epoch(1)), deadline()))
-                .isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(
+                        () ->
+                                new LeaderCommands(metadata, c1)
+                                        .propose(
+                                                new Command.Promote(
+                                                        new ShardGroupId("sg0"),
+                                                        new MemberImage("http://a:1", null),
+                                                        new Epoch(1),
+                                                        new Epoch(1)),
+                                                deadline()))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error())
+                                        .isInstanceOf(LynseError.Conflict.class));
     }
 
     /** It is unknown whether the lease was lost, but the command is known to have been rejected. */
@@ -279,12 +370,24 @@ class LeaseControllerTest {
     void rejectionIsKeptIfTheLeaseCannotBeChecked() {
         pollUntilIdle(c1, c2);
         metadata.failConfirmedReads();
-        assertThatThrownBy(() -> new LeaderCommands(metadata, new FixedLeadership(FIRST.next())).propose(new Command.CreateDatabase("db"), deadline()))
-                .isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(
+                        () ->
+                                new LeaderCommands(metadata, new FixedLeadership(FIRST.next()))
+                                        .propose(new Command.CreateDatabase("db"), deadline()))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error())
+                                        .isInstanceOf(LynseError.Conflict.class));
     }
 
     private static void assertNoLeader(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error().message()).isEqualTo("no active coordinator leader is available"));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error().message())
+                                        .isEqualTo("no active coordinator leader is available"));
     }
 
     private static Deadline deadline() {
@@ -292,7 +395,13 @@ class LeaseControllerTest {
     }
 
     private LeaseController newController(String id, String incarnation) {
-        return new LeaseController(metadata, holder(id, incarnation), null, "http://" + id + ":1", LeaseCore.Settings.DEFAULT, () -> now);
+        return new LeaseController(
+                metadata,
+                holder(id, incarnation),
+                null,
+                "http://" + id + ":1",
+                LeaseCore.Settings.DEFAULT,
+                () -> now);
     }
 
     private static LeaseImage.Holder holder(String id, String incarnation) {
@@ -303,7 +412,9 @@ class LeaseControllerTest {
     private static void pollUntilIdle(LeaseController... controllers) {
         for (LeaseController controller : controllers) {
             int polls = 0;
-            while (controller.poll()) assertThat(++polls).isLessThan(Decision.COORDINATORS_MAX + 10);
+            while (controller.poll()) {
+                assertThat(++polls).isLessThan(Decision.COORDINATORS_MAX + 10);
+            }
         }
     }
 

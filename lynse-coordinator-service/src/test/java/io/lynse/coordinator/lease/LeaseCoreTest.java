@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
-import java.time.Duration;
+
 import org.junit.jupiter.api.Test;
 
-/** Tests rules 13 and 14 of docs/internals/replication-model.md. The lease lasts 5 s, of which the holder uses 4 s. Times are seconds on one coordinator's clock. */
+import java.time.Duration;
+
+/**
+ * Tests rules 13 and 14 of docs/internals/replication-model.md. The lease lasts 5 s, of which the
+ * holder uses 4 s. Times are seconds on one coordinator's clock.
+ */
 class LeaseCoreTest {
 
     private static final LeaseImage.Holder ME = new LeaseImage.Holder("c1", "x");
@@ -19,7 +24,8 @@ class LeaseCoreTest {
 
     @Test
     void acquiresAFreeLeaseImmediately() {
-        assertThat(lease.nextCommand(at(0))).contains(new Command.AcquireLease(ME, LeaseEpoch.NONE, 0));
+        assertThat(lease.nextCommand(at(0)))
+                .contains(new Command.AcquireLease(ME, LeaseEpoch.NONE, 0));
     }
 
     @Test
@@ -72,8 +78,18 @@ class LeaseCoreTest {
 
     @Test
     void marginScalesWithTheDuration() {
-        assertThat(LeaseCore.Settings.of(Duration.ofSeconds(5))).isEqualTo(new LeaseCore.Settings(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(1)));
-        assertThat(LeaseCore.Settings.of(Duration.ofMillis(600))).isEqualTo(new LeaseCore.Settings(Duration.ofMillis(600), Duration.ofMillis(120), Duration.ofMillis(200)));
+        assertThat(LeaseCore.Settings.of(Duration.ofSeconds(5)))
+                .isEqualTo(
+                        new LeaseCore.Settings(
+                                Duration.ofSeconds(5),
+                                Duration.ofSeconds(1),
+                                Duration.ofSeconds(1)));
+        assertThat(LeaseCore.Settings.of(Duration.ofMillis(600)))
+                .isEqualTo(
+                        new LeaseCore.Settings(
+                                Duration.ofMillis(600),
+                                Duration.ofMillis(120),
+                                Duration.ofMillis(200)));
     }
 
     @Test

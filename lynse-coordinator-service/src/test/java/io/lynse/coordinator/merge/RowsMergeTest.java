@@ -10,6 +10,12 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,10 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RowsMergeTest {
 
@@ -28,7 +30,8 @@ class RowsMergeTest {
 
     private record Row(RowId id, OrderStamp stamp) {}
 
-    private static final Comparator<Row> ORDER = Comparator.comparing(Row::stamp).thenComparing(Row::id, RowId.ORDER);
+    private static final Comparator<Row> ORDER =
+            Comparator.comparing(Row::stamp).thenComparing(Row::id, RowId.ORDER);
 
     @ParameterizedTest(name = "lynse.seed={0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
@@ -36,7 +39,10 @@ class RowsMergeTest {
         var random = new Random(seed);
         var all = new ArrayList<Row>();
         for (int i = 0; i < 60; i++) {
-            all.add(new Row(random.nextBoolean() ? RowId.of(i) : RowId.of("t" + i), new OrderStamp(random.nextInt(5), random.nextInt(4))));
+            all.add(
+                    new Row(
+                            random.nextBoolean() ? RowId.of(i) : RowId.of("t" + i),
+                            new OrderStamp(random.nextInt(5), random.nextInt(4))));
         }
         int groups = random.nextInt(1, 5);
         var byGroup = new ArrayList<List<Row>>();
@@ -45,29 +51,49 @@ class RowsMergeTest {
         all.sort(ORDER);
         int n = random.nextInt(70);
         // Each group returns its own first n rows. The merge must yield the first n overall.
-        List<Rows> heads = byGroup.stream().map(rows -> packed(rows.stream().sorted(ORDER).limit(n).toList())).toList();
-        List<Rows> tails = byGroup.stream().map(rows -> packed(rows.stream().sorted(ORDER).skip(Math.max(0, rows.size() - n)).toList())).toList();
-        assertThat(ids(RowsMerge.head(heads, n, MEMORY))).isEqualTo(all.stream().limit(n).map(Row::id).toList());
-        assertThat(ids(RowsMerge.tail(tails, n, MEMORY))).isEqualTo(all.stream().skip(Math.max(0, all.size() - n)).map(Row::id).toList());
+        List<Rows> heads =
+                byGroup.stream()
+                        .map(rows -> packed(rows.stream().sorted(ORDER).limit(n).toList()))
+                        .toList();
+        List<Rows> tails =
+                byGroup.stream()
+                        .map(
+                                rows ->
+                                        packed(
+                                                rows.stream()
+                                                        .sorted(ORDER)
+                                                        .skip(Math.max(0, rows.size() - n))
+                                                        .toList()))
+                        .toList();
+        assertThat(ids(RowsMerge.head(heads, n, MEMORY)))
+                .isEqualTo(all.stream().limit(n).map(Row::id).toList());
+        assertThat(ids(RowsMerge.tail(tails, n, MEMORY)))
+                .isEqualTo(all.stream().skip(Math.max(0, all.size() - n)).map(Row::id).toList());
     }
 
     @Test
     void returnsRowsInRequestOrderIncludingDuplicates() {
-        Rows a = packed(List.of(new Row(RowId.of(1), new OrderStamp(9, 0)), new Row(RowId.of(3), new OrderStamp(1, 0))));
+        Rows a =
+                packed(
+                        List.of(
+                                new Row(RowId.of(1), new OrderStamp(9, 0)),
+                                new Row(RowId.of(3), new OrderStamp(1, 0))));
         Rows b = packed(List.of(new Row(RowId.of("x"), new OrderStamp(5, 0))));
         var requested = Ids.of(List.of(RowId.of("x"), RowId.of(3), RowId.of("x"), RowId.of(1)));
         var all = (RowsMerge.Lookup.All) RowsMerge.byIds(List.of(a, b), requested, MEMORY);
         assertThat(ids(all.rows())).isEqualTo(requested.toList());
         for (int row = 0; row < 4; row++) {
             assertThat(all.rows().vectors().row(row)).containsExactly(vector(requested.get(row)));
-            assertThat(Objects.requireNonNull(all.rows().fields().get(row)).toMap()).isEqualTo(Map.of("id", requested.get(row).toString()));
+            assertThat(Objects.requireNonNull(all.rows().fields().get(row)).toMap())
+                    .isEqualTo(Map.of("id", requested.get(row).toString()));
         }
     }
 
     @Test
     void theFirstMissingIdIsNamed() {
         Rows a = packed(List.of(new Row(RowId.of(1), new OrderStamp(9, 0))));
-        assertThat(RowsMerge.byIds(List.of(a), Ids.of(1, 7, 8), MEMORY)).isEqualTo(new RowsMerge.Lookup.Missing(RowId.of(7)));
+        assertThat(RowsMerge.byIds(List.of(a), Ids.of(1, 7, 8), MEMORY))
+                .isEqualTo(new RowsMerge.Lookup.Missing(RowId.of(7)));
     }
 
     @Test

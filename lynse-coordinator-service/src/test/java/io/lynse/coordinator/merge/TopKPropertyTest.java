@@ -8,6 +8,12 @@ import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,10 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class TopKPropertyTest {
 
@@ -44,11 +46,18 @@ class TopKPropertyTest {
         List<Hit> expected = naive(groups, metric, k);
         for (int order = 0; order < 3; order++) {
             Collections.shuffle(groups, random);
-            Hits merged = TopK.merge(groups.stream().map(group -> packed(group, withFields)).toList(), metric, k);
+            Hits merged =
+                    TopK.merge(
+                            groups.stream().map(group -> packed(group, withFields)).toList(),
+                            metric,
+                            k);
             var found = new ArrayList<Hit>();
             for (int i = 0; i < merged.size(); i++) {
                 found.add(new Hit(merged.ids().get(i), merged.scores()[i]));
-                if (withFields) assertThat(Objects.requireNonNull(merged.fields().get(i)).toMap()).isEqualTo(fieldsOf(found.getLast()));
+                if (withFields) {
+                    assertThat(Objects.requireNonNull(merged.fields().get(i)).toMap())
+                            .isEqualTo(fieldsOf(found.getLast()));
+                }
             }
             assertThat(found).isEqualTo(expected);
             if (!withFields) assertThat(merged.fields().isNone()).isTrue();
@@ -64,11 +73,17 @@ class TopKPropertyTest {
         assertThat(merged.scores()).containsExactly(0.9f, 0.8f, 0.4f);
     }
 
-    /** Generates hits from few scores and ids, so that ties and duplicates are common. Some scores are NaN. */
+    /**
+     * Generates hits from few scores and ids, so that ties and duplicates are common. Some scores
+     * are NaN.
+     */
     private static List<Hit> hits(Random random, Metric metric) {
         var byId = new LinkedHashMap<RowId, Hit>();
         for (int i = random.nextInt(10); i > 0; i--) {
-            RowId id = random.nextInt(4) == 0 ? RowId.of("t" + random.nextInt(6)) : RowId.of(random.nextInt(20));
+            RowId id =
+                    random.nextInt(4) == 0
+                            ? RowId.of("t" + random.nextInt(6))
+                            : RowId.of(random.nextInt(20));
             float score = random.nextInt(20) == 0 ? Float.NaN : random.nextInt(5) / 4f;
             byId.putIfAbsent(id, new Hit(id, score));
         }
@@ -77,12 +92,16 @@ class TopKPropertyTest {
 
     private static List<Hit> naive(List<List<Hit>> groups, Metric metric, int k) {
         Map<RowId, Hit> best = new LinkedHashMap<>();
-        groups.stream().flatMap(List::stream).sorted(bestFirst(metric)).forEach(hit -> best.putIfAbsent(hit.id(), hit));
+        groups.stream()
+                .flatMap(List::stream)
+                .sorted(bestFirst(metric))
+                .forEach(hit -> best.putIfAbsent(hit.id(), hit));
         return best.values().stream().limit(k).toList();
     }
 
     private static Comparator<Hit> bestFirst(Metric metric) {
-        return ((Comparator<Hit>) (a, b) -> metric.compareScores(a.score(), b.score())).thenComparing(Hit::id, RowId.ORDER);
+        return ((Comparator<Hit>) (a, b) -> metric.compareScores(a.score(), b.score()))
+                .thenComparing(Hit::id, RowId.ORDER);
     }
 
     private static Hits packed(List<Hit> hits, boolean withFields) {
@@ -92,7 +111,10 @@ class TopKPropertyTest {
             scores[i] = hits.get(i).score();
             fields.add(Fields.of(fieldsOf(hits.get(i))));
         }
-        return new Hits(Ids.of(hits.stream().map(Hit::id).toList()), scores, withFields ? FieldBlock.of(fields) : FieldBlock.NONE);
+        return new Hits(
+                Ids.of(hits.stream().map(Hit::id).toList()),
+                scores,
+                withFields ? FieldBlock.of(fields) : FieldBlock.NONE);
     }
 
     private static Map<String, Object> fieldsOf(Hit hit) {

@@ -7,6 +7,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,14 +70,18 @@ public final class InMemoryAuthority implements MetadataAuthority {
             case Decision.Accepted(var records) -> {
                 for (MetadataRecord record : records) image = image.apply(record);
                 notifyAll();
-                if (losesResponses) throw new LynseException(new LynseError.OutcomeUnknown("simulated lost response"));
+                if (losesResponses) {
+                    throw new LynseException(
+                            new LynseError.OutcomeUnknown("simulated lost response"));
+                }
                 yield new Accepted(records, image);
             }
         };
     }
 
     private static LynseException outage() {
-        return new LynseException(new LynseError.Unavailable("simulated metadata outage", Duration.ofSeconds(1)));
+        return new LynseException(
+                new LynseError.Unavailable("simulated metadata outage", Duration.ofSeconds(1)));
     }
 
     /** Replaces the image if it is still {@code before}. */

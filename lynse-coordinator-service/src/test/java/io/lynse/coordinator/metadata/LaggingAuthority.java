@@ -3,10 +3,14 @@ package io.lynse.coordinator.metadata;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.List;
 
-/** Wraps an authority and delays its changes. The results of proposals and confirmed reads through this wrapper are visible immediately. */
+/**
+ * Wraps an authority and delays its changes. The results of proposals and confirmed reads through
+ * this wrapper are visible immediately.
+ */
 public final class LaggingAuthority implements MetadataAuthority {
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);

@@ -16,16 +16,18 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests an operator's change while the controller holds its lock, blocked on a slow node. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -33,14 +35,30 @@ class OwnerControllerTest {
 
     private static final NodeAddress NODE = NodeAddress.parse("http://a:1");
 
-    private static final ClusterImage IMAGE = ClusterImage.initial("one", 8, Durability.ASYNC, List.of(new ShardGroupImage(
-            new ShardGroupId("sg0"), new MemberImage(NODE.uri(), new NodeId("node-a")), new Epoch(1), 1, List.of())));
+    private static final ClusterImage IMAGE =
+            ClusterImage.initial(
+                    "one",
+                    8,
+                    Durability.ASYNC,
+                    List.of(
+                            new ShardGroupImage(
+                                    new ShardGroupId("sg0"),
+                                    new MemberImage(NODE.uri(), new NodeId("node-a")),
+                                    new Epoch(1),
+                                    1,
+                                    List.of())));
 
     private final CountDownLatch pollStarted = new CountDownLatch(1);
     private final CountDownLatch releasePoll = new CountDownLatch(1);
     private volatile Supplier<Optional<LeaseEpoch>> heldLease = () -> Optional.of(LeaseEpoch.NONE);
-    private final OwnerController controller = new OwnerController(
-            () -> IMAGE, List.of(NODE), List.of(), _ -> client(), () -> heldLease.get(), Duration.ofMillis(1));
+    private final OwnerController controller =
+            new OwnerController(
+                    () -> IMAGE,
+                    List.of(NODE),
+                    List.of(),
+                    _ -> client(),
+                    () -> heldLease.get(),
+                    Duration.ofMillis(1));
 
     @BeforeEach
     void startAndAwaitPoll() throws InterruptedException {
@@ -56,22 +74,30 @@ class OwnerControllerTest {
 
     @Test
     void aChangeWaitsNoLongerThanItsDeadline() {
-        assertUnavailable(Deadline.after(Duration.ofMillis(50)), "another change of the metadata owners is in progress");
+        assertUnavailable(
+                Deadline.after(Duration.ofMillis(50)),
+                "another change of the metadata owners is in progress");
     }
 
     @Test
     void aChangeThatHadToWaitIsNotMadeIfTheLeaseWasLostMeanwhile() {
-        heldLease = () -> {
-            heldLease = Optional::empty;
-            releasePoll.countDown();
-            return Optional.of(LeaseEpoch.NONE);
-        };
+        heldLease =
+                () -> {
+                    heldLease = Optional::empty;
+                    releasePoll.countDown();
+                    return Optional.of(LeaseEpoch.NONE);
+                };
         assertUnavailable(Deadline.after(Duration.ofSeconds(60)), "no active coordinator leader");
     }
 
     private void assertUnavailable(Deadline deadline, String reason) {
-        assertThatThrownBy(() -> controller.change(List.of(NODE), deadline)).hasMessageContaining(reason)
-                .isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
+        assertThatThrownBy(() -> controller.change(List.of(NODE), deadline))
+                .hasMessageContaining(reason)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
     }
 
     private OwnerClient client() {

@@ -7,13 +7,15 @@ import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 class QuorumHealthTest {
 
@@ -26,7 +28,8 @@ class QuorumHealthTest {
 
     @Test
     void allOwnersAreHealthy() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 6));
+        QuorumHealth health =
+                health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 6));
         assertThat(health.addresses()).containsExactly(A, B, C);
         assertThat(health.healthyCount()).isEqualTo(3);
         assertThat(health.quorum()).isEqualTo(2);
@@ -37,14 +40,18 @@ class QuorumHealthTest {
     /** A different order must not cause a warning that the owners changed. */
     @Test
     void ownersInAnotherOrderAreTheSame() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 7));
-        assertThat(health.hasSameOwners(new QuorumHealth(health.owners().reversed(), null))).isTrue();
-        assertThat(health.hasSameOwners(new QuorumHealth(health.owners().subList(0, 2), null))).isFalse();
+        QuorumHealth health =
+                health(List.of(A, B, C), owner(A, "b", 7), owner(B, "b", 7), owner(C, "b", 7));
+        assertThat(health.hasSameOwners(new QuorumHealth(health.owners().reversed(), null)))
+                .isTrue();
+        assertThat(health.hasSameOwners(new QuorumHealth(health.owners().subList(0, 2), null)))
+                .isFalse();
     }
 
     @Test
     void toleratesOneMissingOwner() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), unresponsive(C));
+        QuorumHealth health =
+                health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), unresponsive(C));
         assertThat(health.healthyCount()).isEqualTo(2);
         assertThat(health.hasQuorum()).isTrue();
         assertThat(health.owners().getLast().error()).contains("cannot be reached");
@@ -53,28 +60,50 @@ class QuorumHealthTest {
 
     @Test
     void unresponsiveOwnerIsCalledLast() {
-        List<QuorumHealth.Owner> owners = health(List.of(A, B, C), unresponsive(A), owner(B, "b", 7), owner(C, "b", 7)).owners();
+        List<QuorumHealth.Owner> owners =
+                health(List.of(A, B, C), unresponsive(A), owner(B, "b", 7), owner(C, "b", 7))
+                        .owners();
         assertThat(new QuorumHealth(owners, null).inCallOrder()).containsExactly(B, C, A);
         assertThat(new QuorumHealth(owners, C).inCallOrder()).containsExactly(C, B, A);
-        assertThat(new QuorumHealth(owners, A).inCallOrder()).as("even though it was being followed").containsExactly(B, C, A);
+        assertThat(new QuorumHealth(owners, A).inCallOrder())
+                .as("even though it was being followed")
+                .containsExactly(B, C, A);
     }
 
     @Test
     void reportsLossOfQuorum() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, null, 7), unresponsive(B), unresponsive(C));
+        QuorumHealth health =
+                health(List.of(A, B, C), owner(A, null, 7), unresponsive(B), unresponsive(C));
         assertThat(health.hasQuorum()).isFalse();
-        assertThat(health.problems()).anyMatch(problem -> problem.code() == ProblemCode.METADATA_NO_QUORUM && problem.message().contains("2 of 3"));
-        assertThat(health.noQuorumMessage()).contains("http://a:1: the node has no Raft leader", "http://b:1: b cannot be reached", "http://c:1", "continue", "2 of 3", "start the missing owners");
+        assertThat(health.problems())
+                .anyMatch(
+                        problem ->
+                                problem.code() == ProblemCode.METADATA_NO_QUORUM
+                                        && problem.message().contains("2 of 3"));
+        assertThat(health.noQuorumMessage())
+                .contains(
+                        "http://a:1: the node has no Raft leader",
+                        "http://b:1: b cannot be reached",
+                        "http://c:1",
+                        "continue",
+                        "2 of 3",
+                        "start the missing owners");
     }
 
     /** The message must not advise starting nodes that are already running. */
     @Test
     void suggestsRecoveryIfAMajorityIsWiped() {
         QuorumHealth one = health(List.of(A, B, C), owner(A, null, 7), wiped(B), unresponsive(C));
-        assertThat(one.noQuorumMessage()).contains("start the missing owners").doesNotContain(MetadataRecovery.COMMAND);
+        assertThat(one.noQuorumMessage())
+                .contains("start the missing owners")
+                .doesNotContain(MetadataRecovery.COMMAND);
         QuorumHealth two = health(List.of(A, B, C), owner(A, null, 7), wiped(B), wiped(C));
-        assertThat(two.noQuorumMessage()).contains("continue", "restore a lost data directory", MetadataRecovery.COMMAND).doesNotContain("start the missing");
-        assertThat(health(List.of(A), wiped(A)).noQuorumMessage()).as("the only owner").contains(MetadataRecovery.COMMAND);
+        assertThat(two.noQuorumMessage())
+                .contains("continue", "restore a lost data directory", MetadataRecovery.COMMAND)
+                .doesNotContain("start the missing");
+        assertThat(health(List.of(A), wiped(A)).noQuorumMessage())
+                .as("the only owner")
+                .contains(MetadataRecovery.COMMAND);
     }
 
     /** Both data directories still exist, at each other's address. */
@@ -82,18 +111,31 @@ class QuorumHealthTest {
     void exchangedDisksAreNotLost() {
         OwnerState b = Objects.requireNonNull(owner(B, null, 7).state());
         OwnerState c = Objects.requireNonNull(owner(C, null, 7).state());
-        assertThat(health(List.of(A, B, C), owner(A, null, 7), new Response(B, c), new Response(C, b)).noQuorumMessage()).doesNotContain(MetadataRecovery.COMMAND);
+        assertThat(
+                        health(
+                                        List.of(A, B, C),
+                                        owner(A, null, 7),
+                                        new Response(B, c),
+                                        new Response(C, b))
+                                .noQuorumMessage())
+                .doesNotContain(MetadataRecovery.COMMAND);
     }
 
     @Test
     void takesMembershipFromTheMostRecentOwner() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, "a", 9, "a", "b", "d"), owner(B, "a", 9, "a", "b", "d"), owner(C, "a", 5, "a", "b", "c"));
+        QuorumHealth health =
+                health(
+                        List.of(A, B, C),
+                        owner(A, "a", 9, "a", "b", "d"),
+                        owner(B, "a", 9, "a", "b", "d"),
+                        owner(C, "a", 5, "a", "b", "c"));
         assertThat(health.addresses()).as("C was replaced by D").containsExactly(A, B, D);
     }
 
     @Test
     void keepsKnownOwnersIfNoneResponds() {
-        QuorumHealth health = health(List.of(A, B, C), unresponsive(A), unresponsive(B), unresponsive(C));
+        QuorumHealth health =
+                health(List.of(A, B, C), unresponsive(A), unresponsive(B), unresponsive(C));
         assertThat(health.addresses()).containsExactly(A, B, C);
         assertThat(health.hasQuorum()).isFalse();
     }
@@ -106,7 +148,8 @@ class QuorumHealthTest {
 
     @Test
     void replacedDiskIsUnhealthy() {
-        QuorumHealth health = health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), wiped(C));
+        QuorumHealth health =
+                health(List.of(A, B, C), owner(A, "a", 7), owner(B, "a", 7), wiped(C));
         assertThat(health.owners().getLast().error()).contains("a different data directory");
         assertThat(health.healthyCount()).isEqualTo(2);
     }
@@ -116,7 +159,12 @@ class QuorumHealthTest {
         QuorumHealth health = health(List.of(A), owner(A, "a", 7, "a"));
         assertThat(health.isReplicated()).isFalse();
         assertThat(health.hasQuorum()).isTrue();
-        assertThat(health.problems()).singleElement().matches(problem -> problem.code() == ProblemCode.METADATA_NOT_REPLICATED && problem.message().contains("http://a:1"));
+        assertThat(health.problems())
+                .singleElement()
+                .matches(
+                        problem ->
+                                problem.code() == ProblemCode.METADATA_NOT_REPLICATED
+                                        && problem.message().contains("http://a:1"));
     }
 
     private record Response(NodeAddress node, @Nullable OwnerState state) {}
@@ -126,7 +174,9 @@ class QuorumHealthTest {
         Map<NodeAddress, String> failures = new LinkedHashMap<>();
         for (Response each : responses) {
             states.put(each.node(), each.state());
-            if (each.state() == null) failures.put(each.node(), each.node().host() + " cannot be reached");
+            if (each.state() == null) {
+                failures.put(each.node(), each.node().host() + " cannot be reached");
+            }
         }
         return QuorumHealth.of(new OwnerSurvey(states, failures), known, NODES, "one", null);
     }
@@ -136,16 +186,45 @@ class QuorumHealthTest {
     }
 
     private static Response wiped(NodeAddress node) {
-        return new Response(node, new OwnerState(new NodeId("new-" + node.host()), null, null, RaftRole.NONE, List.of(), null, 0, 0, 1, false, null));
+        return new Response(
+                node,
+                new OwnerState(
+                        new NodeId("new-" + node.host()),
+                        null,
+                        null,
+                        RaftRole.NONE,
+                        List.of(),
+                        null,
+                        0,
+                        0,
+                        1,
+                        false,
+                        null));
     }
 
     private static Response owner(NodeAddress node, @Nullable String leader, long applied) {
         return owner(node, leader, applied, "a", "b", "c");
     }
 
-    private static Response owner(NodeAddress node, @Nullable String leader, long applied, String... owners) {
-        var all = List.of(owners).stream().map(id -> new OwnerState.Owner(new NodeId(id), id + ":10001")).toList();
-        return new Response(node, new OwnerState(
-                new NodeId(node.host()), GROUP, "one", RaftRole.FOLLOWER, all, leader == null ? null : new NodeId(leader), applied, applied, 1, false, null));
+    private static Response owner(
+            NodeAddress node, @Nullable String leader, long applied, String... owners) {
+        var all =
+                List.of(owners).stream()
+                        .map(id -> new OwnerState.Owner(new NodeId(id), id + ":10001"))
+                        .toList();
+        return new Response(
+                node,
+                new OwnerState(
+                        new NodeId(node.host()),
+                        GROUP,
+                        "one",
+                        RaftRole.FOLLOWER,
+                        all,
+                        leader == null ? null : new NodeId(leader),
+                        applied,
+                        applied,
+                        1,
+                        false,
+                        null));
     }
 }

@@ -34,6 +34,12 @@ import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 import io.lynse.wire.v1.WatchEvent;
 import io.lynse.wire.v1.WatchRequest;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,18 +49,24 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the authority against scripted metadata owners. */
 class RaftMetadataAuthorityTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final NodeAddress OWNER = new NodeAddress("owner-of-the-test", 1);
-    private static final ClusterImage FIRST = ClusterImage.initial(
-            "cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())));
+    private static final ClusterImage FIRST =
+            ClusterImage.initial(
+                    "cluster-1",
+                    8,
+                    Durability.DEFAULT,
+                    List.of(
+                            new ShardGroupImage(
+                                    new ShardGroupId("sg0"),
+                                    new MemberImage("http://a:1", null),
+                                    new Epoch(1),
+                                    1,
+                                    List.of())));
     private static final MetadataRecord SECOND = new MetadataRecord.DatabaseCreated("second");
     private static final MetadataRecord THIRD = new MetadataRecord.DatabaseCreated("third");
 
@@ -63,18 +75,40 @@ class RaftMetadataAuthorityTest {
 
     @Test
     void watchResumesAtThePositionOfAFasterRead() throws IOException {
-        Server server = InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
-        try (var clients = ShardClients.overChannels(node -> InProcessChannelBuilder.forName(node.uri()).build());
-                var authority = new RaftMetadataAuthority(List.of(OWNER), List.of(OWNER), new ImageFollower(0, FIRST), new byte[16],
-                        node -> clients.at(node.uri()).owner(), StateFile.open(directory.resolve("cache.json")))) {
+        Server server =
+                InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
+        try (var clients =
+                        ShardClients.overChannels(
+                                node -> InProcessChannelBuilder.forName(node.uri()).build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                List.of(OWNER),
+                                List.of(OWNER),
+                                new ImageFollower(0, FIRST),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
             await().atMost(TIMEOUT).until(() -> owner.watchPositions.equals(List.of(0L)));
-            owner.send(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
+            owner.send(
+                    WatchEvent.newBuilder()
+                            .setPosition(5)
+                            .setImage(ImageWire.image(FIRST))
+                            .build());
             authority.awaitChange(FIRST, Deadline.after(Duration.ofMinutes(1)));
-            assertThat(authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))).databases()).containsExactly("second");
-            owner.send(WatchEvent.newBuilder().setPosition(9).setChanges(ChangeWire.changes(List.of(SECOND, THIRD))).build());
+            assertThat(authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))).databases())
+                    .containsExactly("second");
+            owner.send(
+                    WatchEvent.newBuilder()
+                            .setPosition(9)
+                            .setChanges(ChangeWire.changes(List.of(SECOND, THIRD)))
+                            .build());
             await().atMost(TIMEOUT).until(() -> owner.watchPositions.size() > 1);
             assertThat(owner.watchPositions).containsExactly(0L, 7L);
-            owner.send(WatchEvent.newBuilder().setPosition(9).setChanges(ChangeWire.changes(List.of(THIRD))).build());
+            owner.send(
+                    WatchEvent.newBuilder()
+                            .setPosition(9)
+                            .setChanges(ChangeWire.changes(List.of(THIRD)))
+                            .build());
             await().atMost(TIMEOUT).until(() -> authority.image().databases().contains("third"));
         } finally {
             server.shutdownNow();
@@ -85,20 +119,53 @@ class RaftMetadataAuthorityTest {
     @Test
     void rolledBackOwnersAreNotFollowedAndGetNoProposals() throws IOException {
         ClusterImage known = FIRST.apply(SECOND).apply(THIRD);
-        Server server = InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
-        try (var clients = ShardClients.overChannels(node -> InProcessChannelBuilder.forName(node.uri()).build());
-                var authority = new RaftMetadataAuthority(List.of(OWNER), List.of(OWNER), new ImageFollower(0, known), new byte[16],
-                        node -> clients.at(node.uri()).owner(), StateFile.open(directory.resolve("cache.json")))) {
+        Server server =
+                InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
+        try (var clients =
+                        ShardClients.overChannels(
+                                node -> InProcessChannelBuilder.forName(node.uri()).build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                List.of(OWNER),
+                                List.of(OWNER),
+                                new ImageFollower(0, known),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
             await().atMost(TIMEOUT).until(() -> !owner.watchPositions.isEmpty());
             assertThat(authority.quorumHealth().rollback()).isNull();
-            owner.send(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(FIRST)).build());
+            owner.send(
+                    WatchEvent.newBuilder()
+                            .setPosition(5)
+                            .setImage(ImageWire.image(FIRST))
+                            .build());
             await().atMost(TIMEOUT).until(() -> authority.quorumHealth().rollback() != null);
-            assertThat(authority.quorumHealth().problems()).anyMatch(problem -> problem.code() == ProblemCode.METADATA_ROLLED_BACK && problem.message().contains("at version 2, but this coordinator has seen version 3") && problem.message().contains(MetadataRecovery.COMMAND));
-            for (ThrowingCallable request : List.<ThrowingCallable>of(
-                    () -> authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))),
-                    () -> authority.propose(new Command.CreateDatabase("db"), Deadline.after(Duration.ofMinutes(1))))) {
-                assertThatThrownBy(request).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error())
-                        .isInstanceOf(LynseError.Unavailable.class).extracting(LynseError::message).asString().contains("older state"));
+            assertThat(authority.quorumHealth().problems())
+                    .anyMatch(
+                            problem ->
+                                    problem.code() == ProblemCode.METADATA_ROLLED_BACK
+                                            && problem.message()
+                                                    .contains(
+                                                            "at version 2, but this coordinator has"
+                                                                    + " seen version 3")
+                                            && problem.message()
+                                                    .contains(MetadataRecovery.COMMAND));
+            for (ThrowingCallable request :
+                    List.<ThrowingCallable>of(
+                            () -> authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))),
+                            () ->
+                                    authority.propose(
+                                            new Command.CreateDatabase("db"),
+                                            Deadline.after(Duration.ofMinutes(1))))) {
+                assertThatThrownBy(request)
+                        .isInstanceOfSatisfying(
+                                LynseException.class,
+                                failure ->
+                                        assertThat(failure.error())
+                                                .isInstanceOf(LynseError.Unavailable.class)
+                                                .extracting(LynseError::message)
+                                                .asString()
+                                                .contains("older state"));
             }
             assertThat(authority.image()).isEqualTo(known);
         } finally {
@@ -106,17 +173,30 @@ class RaftMetadataAuthorityTest {
         }
     }
 
-    /** A promotion waits for the election, and fails if the coordinator notices the new leader too late. */
+    /**
+     * A promotion waits for the election, and fails if the coordinator notices the new leader too
+     * late.
+     */
     @Test
     void pollsFrequentlyDuringAnElection() throws IOException {
         owner.pollsWithoutLeader.set(Integer.MAX_VALUE);
-        Server server = InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
-        try (var clients = ShardClients.overChannels(node -> InProcessChannelBuilder.forName(node.uri()).build());
-                var authority = new RaftMetadataAuthority(List.of(OWNER), List.of(OWNER), new ImageFollower(0, FIRST), new byte[16],
-                        node -> clients.at(node.uri()).owner(), StateFile.open(directory.resolve("cache.json")))) {
+        Server server =
+                InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
+        try (var clients =
+                        ShardClients.overChannels(
+                                node -> InProcessChannelBuilder.forName(node.uri()).build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                List.of(OWNER),
+                                List.of(OWNER),
+                                new ImageFollower(0, FIRST),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
             await().atMost(TIMEOUT).until(() -> !authority.quorumHealth().hasQuorum());
             owner.pollsWithoutLeader.set(10);
-            assertThat(authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))).databases()).containsExactly("second");
+            assertThat(authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))).databases())
+                    .containsExactly("second");
         } finally {
             server.shutdownNow();
         }
@@ -126,15 +206,38 @@ class RaftMetadataAuthorityTest {
     @Test
     void findsOwnersAmongNodesAddedSinceStartup() throws IOException {
         var added = new NodeAddress("added-since-the-start", 1);
-        ClusterImage grown = FIRST.apply(new MetadataRecord.ReplicasChanged(
-                new ShardGroupId("sg0"), List.of(new ReplicaImage(new MemberImage(added.uri(), null), ReplicaState.STALE))));
-        Server known = InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
-        Server successor = InProcessServerBuilder.forName(added.uri()).addService(new FakeOwner(added)).build().start();
-        try (var clients = ShardClients.overChannels(node -> InProcessChannelBuilder.forName(node.uri()).build());
-                var authority = new RaftMetadataAuthority(List.of(OWNER), List.of(OWNER), new ImageFollower(0, FIRST), new byte[16],
-                        node -> clients.at(node.uri()).owner(), StateFile.open(directory.resolve("cache.json")))) {
+        ClusterImage grown =
+                FIRST.apply(
+                        new MetadataRecord.ReplicasChanged(
+                                new ShardGroupId("sg0"),
+                                List.of(
+                                        new ReplicaImage(
+                                                new MemberImage(added.uri(), null),
+                                                ReplicaState.STALE))));
+        Server known =
+                InProcessServerBuilder.forName(OWNER.uri()).addService(owner).build().start();
+        Server successor =
+                InProcessServerBuilder.forName(added.uri())
+                        .addService(new FakeOwner(added))
+                        .build()
+                        .start();
+        try (var clients =
+                        ShardClients.overChannels(
+                                node -> InProcessChannelBuilder.forName(node.uri()).build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                List.of(OWNER),
+                                List.of(OWNER),
+                                new ImageFollower(0, FIRST),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
             await().atMost(TIMEOUT).until(() -> !owner.watchPositions.isEmpty());
-            owner.send(WatchEvent.newBuilder().setPosition(5).setImage(ImageWire.image(grown)).build());
+            owner.send(
+                    WatchEvent.newBuilder()
+                            .setPosition(5)
+                            .setImage(ImageWire.image(grown))
+                            .build());
             await().atMost(TIMEOUT).until(() -> authority.image().metaEpoch() == grown.metaEpoch());
             known.shutdownNow();
             await().atMost(TIMEOUT).until(() -> authority.owners().equals(List.of(added.uri())));
@@ -144,17 +247,36 @@ class RaftMetadataAuthorityTest {
         }
     }
 
-    /** A paused process keeps its connections open. The timeouts of the attempts must not add up. */
+    /**
+     * A paused process keeps its connections open. The timeouts of the attempts must not add up.
+     */
     @Test
     void hungOwnersShareOneTimeout() throws IOException {
         var hanging = new HangingOwner();
-        Server server = InProcessServerBuilder.forName("hanging-owners").addService(hanging).build().start();
+        Server server =
+                InProcessServerBuilder.forName("hanging-owners")
+                        .addService(hanging)
+                        .build()
+                        .start();
         List<NodeAddress> owners = List.of(OWNER, new NodeAddress("another", 1));
-        try (var clients = ShardClients.overChannels(_ -> InProcessChannelBuilder.forName("hanging-owners").build());
-                var authority = new RaftMetadataAuthority(
-                        owners, owners, new ImageFollower(0, FIRST), new byte[16], node -> clients.at(node.uri()).owner(), StateFile.open(directory.resolve("cache.json")))) {
-            assertThatThrownBy(() -> authority.confirmedImage(Deadline.after(Duration.ofMinutes(1)))).isInstanceOfSatisfying(
-                    LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
+        try (var clients =
+                        ShardClients.overChannels(
+                                _ -> InProcessChannelBuilder.forName("hanging-owners").build());
+                var authority =
+                        new RaftMetadataAuthority(
+                                owners,
+                                owners,
+                                new ImageFollower(0, FIRST),
+                                new byte[16],
+                                node -> clients.at(node.uri()).owner(),
+                                StateFile.open(directory.resolve("cache.json")))) {
+            assertThatThrownBy(
+                            () -> authority.confirmedImage(Deadline.after(Duration.ofMinutes(1))))
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            failure ->
+                                    assertThat(failure.error())
+                                            .isInstanceOf(LynseError.Unavailable.class));
             assertThat(hanging.readTimeouts).isNotEmpty();
             assertThat(hanging.readTimeouts.stream().skip(1)).allMatch(millis -> millis < 1000);
         } finally {
@@ -164,7 +286,8 @@ class RaftMetadataAuthorityTest {
 
     private static final class HangingOwner extends MetadataOwnerGrpc.MetadataOwnerImplBase {
 
-        final List<Long> readTimeouts = new CopyOnWriteArrayList<>(); // the timeout of each read, in milliseconds
+        // The timeout of each read, in milliseconds.
+        final List<Long> readTimeouts = new CopyOnWriteArrayList<>();
 
         @Override
         public void watch(WatchRequest request, StreamObserver<WatchEvent> events) {}
@@ -174,11 +297,16 @@ class RaftMetadataAuthorityTest {
 
         @Override
         public void read(ReadImageRequest request, StreamObserver<ReadImageReply> reply) {
-            readTimeouts.add(Objects.requireNonNull(Context.current().getDeadline()).timeRemaining(TimeUnit.MILLISECONDS));
+            readTimeouts.add(
+                    Objects.requireNonNull(Context.current().getDeadline())
+                            .timeRemaining(TimeUnit.MILLISECONDS));
         }
     }
 
-    /** A scripted owner. Its log has the first image at position 5, and a new database at each of 7 and 9. */
+    /**
+     * A scripted owner. Its log has the first image at position 5, and a new database at each of 7
+     * and 9.
+     */
     private static final class FakeOwner extends MetadataOwnerGrpc.MetadataOwnerImplBase {
 
         final List<Long> watchPositions = new CopyOnWriteArrayList<>();
@@ -212,15 +340,30 @@ class RaftMetadataAuthorityTest {
         @Override
         public void describe(DescribeOwnerRequest request, StreamObserver<OwnerReport> reply) {
             sendHeartbeat();
-            var self = io.lynse.wire.v1.Owner.newBuilder().setNodeId("n").setAddress(address.grpcAddress());
-            var report = OwnerReport.newBuilder().setNodeId("n").setGroupId(new UUID(1, 1).toString()).setClusterId(FIRST.clusterId()).addOwners(self);
-            reply.onNext(pollsWithoutLeader.getAndDecrement() > 0 ? report.setRole("candidate").build() : report.setRole("leader").setLeader(self).build());
+            var self =
+                    io.lynse.wire.v1.Owner.newBuilder()
+                            .setNodeId("n")
+                            .setAddress(address.grpcAddress());
+            var report =
+                    OwnerReport.newBuilder()
+                            .setNodeId("n")
+                            .setGroupId(new UUID(1, 1).toString())
+                            .setClusterId(FIRST.clusterId())
+                            .addOwners(self);
+            reply.onNext(
+                    pollsWithoutLeader.getAndDecrement() > 0
+                            ? report.setRole("candidate").build()
+                            : report.setRole("leader").setLeader(self).build());
             reply.onCompleted();
         }
 
         @Override
         public void read(ReadImageRequest request, StreamObserver<ReadImageReply> reply) {
-            reply.onNext(ReadImageReply.newBuilder().setPosition(7).setImage(ImageWire.image(FIRST.apply(SECOND))).build());
+            reply.onNext(
+                    ReadImageReply.newBuilder()
+                            .setPosition(7)
+                            .setImage(ImageWire.image(FIRST.apply(SECOND)))
+                            .build());
             reply.onCompleted();
         }
     }

@@ -12,11 +12,7 @@ import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,14 +20,29 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 class StateFileIT {
 
-    private static final ClusterImage IMAGE = ClusterImage.initial("c", 8, Durability.DEFAULT, List.of(
-                    new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of())))
-            .apply(new MetadataRecord.DatabaseCreated("db"));
+    private static final ClusterImage IMAGE =
+            ClusterImage.initial(
+                            "c",
+                            8,
+                            Durability.DEFAULT,
+                            List.of(
+                                    new ShardGroupImage(
+                                            new ShardGroupId("sg0"),
+                                            new MemberImage("http://a:1", null),
+                                            new Epoch(1),
+                                            1,
+                                            List.of())))
+                    .apply(new MetadataRecord.DatabaseCreated("db"));
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     private Path file;
 
@@ -53,8 +64,14 @@ class StateFileIT {
     void theFileIsSortedAndIndentedByTwo() throws IOException {
         write();
         String text = Files.readString(file);
-        assertThat(text).startsWith("{\n  \"bucket_count\"").contains("\n  \"databases\" : [\n    \"db\"\n  ],");
-        List<String> keys = text.lines().filter(line -> line.matches(" {2}\"[a-z_]+\".*")).map(line -> line.strip().replaceAll("\".*", "")).toList();
+        assertThat(text)
+                .startsWith("{\n  \"bucket_count\"")
+                .contains("\n  \"databases\" : [\n    \"db\"\n  ],");
+        List<String> keys =
+                text.lines()
+                        .filter(line -> line.matches(" {2}\"[a-z_]+\".*"))
+                        .map(line -> line.strip().replaceAll("\".*", ""))
+                        .toList();
         assertThat(keys).isSorted().isNotEmpty();
         assertThat(directory.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
     }
@@ -62,7 +79,8 @@ class StateFileIT {
     @Test
     void ignoresTemporaryFileLeftByACrash() throws IOException {
         write();
-        Files.writeString(file.resolveSibling("cluster_state.cache.json.tmp"), "{\"format\": \"lyn");
+        Files.writeString(
+                file.resolveSibling("cluster_state.cache.json.tmp"), "{\"format\": \"lyn");
         try (var state = StateFile.open(file)) {
             assertThat(state.read()).isEqualTo(new StateFile.Content.Image(IMAGE));
             state.write(IMAGE);
@@ -70,19 +88,30 @@ class StateFileIT {
         assertThat(directory.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
     }
 
-    static final List<Arguments> UNUSABLE = List.of(
-            arguments("a truncated file", "{\"format\": \"lynsedb-cluster-state\", \"version\": 1, \"coll", "line 1: not JSON"),
-            arguments("an empty file", "", "expected an object"),
-            arguments("a foreign file", "{\"name\": \"sg0\"}", "format: expected \"lynsedb-cluster-state\""),
-            arguments("binary data", "\u0000\u0001\u0002", "not JSON"));
+    static final List<Arguments> UNUSABLE =
+            List.of(
+                    arguments(
+                            "a truncated file",
+                            "{\"format\": \"lynsedb-cluster-state\", \"version\": 1, \"coll",
+                            "line 1: not JSON"),
+                    arguments("an empty file", "", "expected an object"),
+                    arguments(
+                            "a foreign file",
+                            "{\"name\": \"sg0\"}",
+                            "format: expected \"lynsedb-cluster-state\""),
+                    arguments("binary data", "\u0000\u0001\u0002", "not JSON"));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("UNUSABLE")
-    void reportsWhyTheFileIsUnusable(String description, String content, String message) throws IOException {
+    void reportsWhyTheFileIsUnusable(String description, String content, String message)
+            throws IOException {
         Files.createDirectories(file.getParent());
         Files.writeString(file, content);
         try (var state = StateFile.open(file)) {
-            assertThat(state.read()).isInstanceOfSatisfying(StateFile.Content.Corrupt.class, corrupt -> assertThat(corrupt.reason()).contains(message));
+            assertThat(state.read())
+                    .isInstanceOfSatisfying(
+                            StateFile.Content.Corrupt.class,
+                            corrupt -> assertThat(corrupt.reason()).contains(message));
         }
         assertThat(Files.readString(file)).isEqualTo(content);
     }
@@ -113,11 +142,16 @@ class StateFileIT {
         Path copy = directory.resolve("copy.json");
         Files.copy(lock, directory.resolve("copy.json.lock"));
         try (var state = StateFile.open(copy)) {
-            assertThat(state.recordHolder("copy")).as("the holder of a copied lock file may still be running").isEmpty();
+            assertThat(state.recordHolder("copy"))
+                    .as("the holder of a copied lock file may still be running")
+                    .isEmpty();
         }
-        Files.writeString(lock, Files.readString(lock).replaceAll("[0-9a-f-]{36}", "another boot id"));
+        Files.writeString(
+                lock, Files.readString(lock).replaceAll("[0-9a-f-]{36}", "another boot id"));
         try (var state = StateFile.open(file)) {
-            assertThat(state.recordHolder("fourth")).as("the holder may have run on another machine").isEmpty();
+            assertThat(state.recordHolder("fourth"))
+                    .as("the holder may have run on another machine")
+                    .isEmpty();
         }
     }
 
@@ -126,7 +160,12 @@ class StateFileIT {
         write();
         Files.createDirectory(file.resolveSibling("cluster_state.cache.json.tmp"));
         try (var state = StateFile.open(file)) {
-            assertThatThrownBy(() -> state.write(IMAGE.apply(new MetadataRecord.DatabaseCreated("more")))).isInstanceOf(UncheckedIOException.class);
+            assertThatThrownBy(
+                            () ->
+                                    state.write(
+                                            IMAGE.apply(
+                                                    new MetadataRecord.DatabaseCreated("more"))))
+                    .isInstanceOf(UncheckedIOException.class);
             assertThat(state.read()).isEqualTo(new StateFile.Content.Image(IMAGE));
         }
     }

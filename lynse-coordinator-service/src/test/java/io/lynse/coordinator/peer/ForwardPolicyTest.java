@@ -6,13 +6,15 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.coordinator.lease.LeaseStatus.Leader;
 import io.lynse.coordinator.peer.ForwardPolicy.Decision;
 import io.lynse.metadata.LeaseEpoch;
-import java.time.Instant;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Instant;
+import java.util.List;
 
 class ForwardPolicyTest {
 
@@ -22,32 +24,98 @@ class ForwardPolicyTest {
     private static final Decision NO_LEADER = new Decision.NoLeader();
     private static final Decision REJECTED = new Decision.Reject(ForwardPolicy.CANNOT_PROXY);
 
-    static final List<Arguments> TABLE = List.of(
-            arguments("the leader handles the request", true, leader(SELF, true), false, LOCAL),
-            arguments("the leader handles a forwarded request", true, leader(SELF, true), true, LOCAL),
-            arguments("a standby forwards the request", false, OTHER, false, new Decision.Forward("http://c2:7637")),
-            arguments("a request is not forwarded twice", false, OTHER, true, REJECTED),
-            arguments("a request is not forwarded to this coordinator's own address", false, leader(SELF, false), false, REJECTED),
-            arguments("this coordinator's own lease has expired", false, leader(SELF, true), false, NO_LEADER),
-            arguments("there is no leader", false, null, false, NO_LEADER),
-            arguments("a forwarded request does not wait for a leader", false, null, true, REJECTED),
-            arguments("the leader has not announced its address", false, leader("", false), false, NO_LEADER));
+    static final List<Arguments> TABLE =
+            List.of(
+                    arguments(
+                            "the leader handles the request",
+                            true,
+                            leader(SELF, true),
+                            false,
+                            LOCAL),
+                    arguments(
+                            "the leader handles a forwarded request",
+                            true,
+                            leader(SELF, true),
+                            true,
+                            LOCAL),
+                    arguments(
+                            "a standby forwards the request",
+                            false,
+                            OTHER,
+                            false,
+                            new Decision.Forward("http://c2:7637")),
+                    arguments("a request is not forwarded twice", false, OTHER, true, REJECTED),
+                    arguments(
+                            "a request is not forwarded to this coordinator's own address",
+                            false,
+                            leader(SELF, false),
+                            false,
+                            REJECTED),
+                    arguments(
+                            "this coordinator's own lease has expired",
+                            false,
+                            leader(SELF, true),
+                            false,
+                            NO_LEADER),
+                    arguments("there is no leader", false, null, false, NO_LEADER),
+                    arguments(
+                            "a forwarded request does not wait for a leader",
+                            false,
+                            null,
+                            true,
+                            REJECTED),
+                    arguments(
+                            "the leader has not announced its address",
+                            false,
+                            leader("", false),
+                            false,
+                            NO_LEADER));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void decides(String when, boolean isLeader, @Nullable Leader leader, boolean proxied, Decision expected) {
+    void decides(
+            String when,
+            boolean isLeader,
+            @Nullable Leader leader,
+            boolean proxied,
+            Decision expected) {
         assertThat(ForwardPolicy.decide(SELF, isLeader, leader, proxied)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/create_database", "/drop_database", "/delete_database", "/required_collection", "/drop_collection", "/update_description",
-        "/update_collection_description", "/build_index", "/remove_index", "/create_vector_field", "/cluster/promote"})
+    @ValueSource(
+            strings = {
+                "/create_database",
+                "/drop_database",
+                "/delete_database",
+                "/required_collection",
+                "/drop_collection",
+                "/update_description",
+                "/update_collection_description",
+                "/build_index",
+                "/remove_index",
+                "/create_vector_field",
+                "/cluster/promote"
+            })
     void controlRoutesNeedTheLeader(String path) {
         assertThat(ForwardPolicy.isControl(path)).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/search", "/add", "/upsert_binary", "/delete", "/show_collections", "/cluster_info", "/coordinator_status", "/compact", "/commit", "/metrics"})
+    @ValueSource(
+            strings = {
+                "/",
+                "/search",
+                "/add",
+                "/upsert_binary",
+                "/delete",
+                "/show_collections",
+                "/cluster_info",
+                "/coordinator_status",
+                "/compact",
+                "/commit",
+                "/metrics"
+            })
     void dataRoutesAreServedByAnyCoordinator(String path) {
         assertThat(ForwardPolicy.isControl(path)).isFalse();
     }

@@ -1,7 +1,8 @@
 package io.lynse.coordinator.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.metadata.ClusterImage;
@@ -15,9 +16,11 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class RequiredCollectionRequestTest {
 
@@ -25,13 +28,22 @@ class RequiredCollectionRequestTest {
 
     @Test
     void openingAnExistingCollectionNeedsNoLeader() {
-        assertThat(opens("{\"database_name\": \"db\", \"collection_name\": \"docs\", \"dim\": 4}")).isTrue();
-        assertThat(opens("{\"database_name\": \"db\", \"collection_name\": \"docs\", \"drop_if_exists\": false}")).isTrue();
+        assertThat(opens("{\"database_name\": \"db\", \"collection_name\": \"docs\", \"dim\": 4}"))
+                .isTrue();
+        assertThat(
+                        opens(
+                                "{\"database_name\": \"db\", \"collection_name\": \"docs\","
+                                        + " \"drop_if_exists\": false}"))
+                .isTrue();
     }
 
     @Test
     void anyOtherRequestNeedsTheLeader() {
-        assertThat(opens("{\"database_name\": \"db\", \"collection_name\": \"docs\", \"drop_if_exists\": true}")).isFalse();
+        assertThat(
+                        opens(
+                                "{\"database_name\": \"db\", \"collection_name\": \"docs\","
+                                        + " \"drop_if_exists\": true}"))
+                .isFalse();
         assertThat(opens("{\"database_name\": \"db\", \"collection_name\": \"other\"}")).isFalse();
         assertThat(opens("{\"database_name\": \"db\"}")).isFalse();
         assertThat(opens("[1, 2")).isFalse();
@@ -43,11 +55,27 @@ class RequiredCollectionRequestTest {
     }
 
     private static ClusterImage image() {
-        var metadata = new InMemoryAuthority(ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(
-                new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of()))));
+        var metadata =
+                new InMemoryAuthority(
+                        ClusterImage.initial(
+                                "cluster-1",
+                                8,
+                                Durability.DEFAULT,
+                                List.of(
+                                        new ShardGroupImage(
+                                                new ShardGroupId("sg0"),
+                                                new MemberImage("http://a:1", null),
+                                                new Epoch(1),
+                                                1,
+                                                List.of()))));
         Deadline deadline = Deadline.after(Duration.ofSeconds(1));
         metadata.propose(new Command.CreateDatabase("db"), deadline);
-        metadata.propose(new Command.DeclareCollection(new CollectionName("db", "docs"), new CollectionSpec(4, ElementType.FLOAT32, null), null), deadline);
+        metadata.propose(
+                new Command.DeclareCollection(
+                        new CollectionName("db", "docs"),
+                        new CollectionSpec(4, ElementType.FLOAT32, null),
+                        null),
+                deadline);
         return metadata.image();
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -12,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param suspected the addresses that requests have reported
  * @param committedLsn the committed LSN of every group
  */
-record FakeFailureReports(Set<String> unresponsive, Set<String> suspected, Lsn committedLsn) implements FailureReports {
+record FakeFailureReports(Set<String> unresponsive, Set<String> suspected, Lsn committedLsn)
+        implements FailureReports {
 
     FakeFailureReports() {
         this(Lsn.NONE);

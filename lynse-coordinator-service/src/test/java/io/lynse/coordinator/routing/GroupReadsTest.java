@@ -25,15 +25,20 @@ import io.lynse.model.ReadContext.From;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests which members a read tries, in which order, and what the caller gets. The nodes are simulated. */
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Tests which members a read tries, in which order, and what the caller gets. The nodes are
+ * simulated.
+ */
 class GroupReadsTest {
 
     private static final ShardGroupId SG0 = new ShardGroupId("sg0");
@@ -41,14 +46,28 @@ class GroupReadsTest {
     private static final MemberImage B = new MemberImage("http://127.0.0.1:2", new NodeId("b"));
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofMillis(300);
-    private static final LynseError UNAVAILABLE = new LynseError.Unavailable("connection refused", Duration.ofSeconds(1));
+    private static final LynseError UNAVAILABLE =
+            new LynseError.Unavailable("connection refused", Duration.ofSeconds(1));
 
-    private final InMemoryAuthority authority = new InMemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(
-            new ShardGroupImage(SG0, A, new Epoch(1), 1, List.of(new ReplicaImage(B, ReplicaState.ACTIVE))))));
+    private final InMemoryAuthority authority =
+            new InMemoryAuthority(
+                    ClusterImage.initial(
+                            "cluster",
+                            64,
+                            Durability.DEFAULT,
+                            List.of(
+                                    new ShardGroupImage(
+                                            SG0,
+                                            A,
+                                            new Epoch(1),
+                                            1,
+                                            List.of(new ReplicaImage(B, ReplicaState.ACTIVE))))));
     private final FakeFailureReports failureReports = new FakeFailureReports();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
     private final ShardClients shards = ShardClients.overChannels(FakeShard::channel);
-    private GroupCalls calls = new GroupCalls(authority, shards, failureReports, new RetryTimeouts(LONG, SHORT, LONG, LONG));
+    private GroupCalls calls =
+            new GroupCalls(
+                    authority, shards, failureReports, new RetryTimeouts(LONG, SHORT, LONG, LONG));
 
     @AfterEach
     void close() {
@@ -59,7 +78,12 @@ class GroupReadsTest {
     /** Makes the metadata count as unavailable if it does not respond within {@link #SHORT}. */
     private void useShortMetadataTimeout() {
         calls.close();
-        calls = new GroupCalls(authority, shards, failureReports, new RetryTimeouts(SHORT, SHORT, LONG, LONG));
+        calls =
+                new GroupCalls(
+                        authority,
+                        shards,
+                        failureReports,
+                        new RetryTimeouts(SHORT, SHORT, LONG, LONG));
     }
 
     /** A simulated node. */
@@ -68,11 +92,16 @@ class GroupReadsTest {
     }
 
     private String read(ReadContext context, Node a, Node b) {
-        return calls.read(SG0, AttemptTimeouts.fixed(LONG), context, Deadline.after(LONG), (node, fence, deadline) -> {
-            boolean isA = node.address().uri().equals(A.uri());
-            attempts.add((isA ? "a " : "b ") + fence.confirmation() + " " + fence.epoch());
-            return (isA ? a : b).respond(fence);
-        });
+        return calls.read(
+                SG0,
+                AttemptTimeouts.fixed(LONG),
+                context,
+                Deadline.after(LONG),
+                (node, fence, deadline) -> {
+                    boolean isA = node.address().uri().equals(A.uri());
+                    attempts.add((isA ? "a " : "b ") + fence.confirmation() + " " + fence.epoch());
+                    return (isA ? a : b).respond(fence);
+                });
     }
 
     private static String fails(LynseError error) {
@@ -91,17 +120,25 @@ class GroupReadsTest {
     @Test
     void triesAnotherMemberBeforeFailing() {
         assertThat(read(ReadContext.defaults(), _ -> fails(UNAVAILABLE), _ -> "b")).isEqualTo("b");
-        assertThat(read(ReadContext.defaults(), _ -> fails(new LynseError.Internal("a file is corrupt")), _ -> "b")).isEqualTo("b");
+        assertThat(
+                        read(
+                                ReadContext.defaults(),
+                                _ -> fails(new LynseError.Internal("a file is corrupt")),
+                                _ -> "b"))
+                .isEqualTo("b");
         assertThat(calls.readCounts().byReplica()).isEqualTo(2);
         assertThat(calls.readCounts().retries()).isEqualTo(2);
         LynseError busy = new LynseError.Overloaded("too many", Duration.ofSeconds(1));
         attempts.clear();
-        assertThatThrownBy(() -> read(ReadContext.defaults(), _ -> fails(busy), _ -> fails(busy))).isInstanceOfSatisfying(LynseException.class, failure ->
-                assertThat(failure.error()).isEqualTo(busy));
+        assertThatThrownBy(() -> read(ReadContext.defaults(), _ -> fails(busy), _ -> fails(busy)))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure -> assertThat(failure.error()).isEqualTo(busy));
         assertThat(attempts).containsExactly("a PRIMARY 1", "b PRIMARY 1");
         attempts.clear();
         LynseError clientError = LynseError.invalid("ids", "external id 5 does not exist");
-        assertThatThrownBy(() -> read(ReadContext.defaults(), _ -> fails(clientError), _ -> "b")).hasMessageContaining("external id 5");
+        assertThatThrownBy(() -> read(ReadContext.defaults(), _ -> fails(clientError), _ -> "b"))
+                .hasMessageContaining("external id 5");
         assertThat(attempts).containsExactly("a PRIMARY 1");
     }
 
@@ -114,46 +151,68 @@ class GroupReadsTest {
     @Test
     void readFromAnyUsesAllMembers() {
         var results = new HashSet<String>();
-        for (int i = 0; i < 200; i++) results.add(read(new ReadContext(Consistency.DEFAULT, From.ANY), _ -> "a", _ -> "b"));
+        for (int i = 0; i < 200; i++) {
+            results.add(read(new ReadContext(Consistency.DEFAULT, From.ANY), _ -> "a", _ -> "b"));
+        }
         assertThat(results).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
     void strongReadUsesOnlyThePrimaryAndWaitsForFailover() {
         var strong = new ReadContext(Consistency.STRONG, From.ANY);
-        assertThat(read(
-                        strong,
-                        _ -> {
-                            if (attempts.size() == 2) authority.propose(new Command.Promote(SG0, B, new Epoch(1), new Epoch(1)), Deadline.after(LONG));
-                            return fails(UNAVAILABLE);
-                        },
-                        _ -> "b"))
+        assertThat(
+                        read(
+                                strong,
+                                _ -> {
+                                    if (attempts.size() == 2) {
+                                        authority.propose(
+                                                new Command.Promote(
+                                                        SG0, B, new Epoch(1), new Epoch(1)),
+                                                Deadline.after(LONG));
+                                    }
+                                    return fails(UNAVAILABLE);
+                                },
+                                _ -> "b"))
                 .isEqualTo("b");
-        assertThat(attempts).startsWith("a ALL 1", "a ALL 1").endsWith("b ALL 2").doesNotContain("b ALL 1");
+        assertThat(attempts)
+                .startsWith("a ALL 1", "a ALL 1")
+                .endsWith("b ALL 2")
+                .doesNotContain("b ALL 1");
         assertThat(strong.unconfirmed()).isEmpty();
     }
 
-    /** The old primary is now stale, and the timeout for a group without replicas has long passed. */
+    /**
+     * The old primary is now stale, and the timeout for a group without replicas has long passed.
+     */
     @Test
     void waitsForNewPrimaryEvenIfItIsTheOnlyInSyncMember() {
         long start = System.nanoTime();
-        Node hanging = _ -> {
-            if (System.nanoTime() - start > 2 * SHORT.toNanos() && authority.image().group(SG0).epoch().equals(new Epoch(1))) {
-                authority.propose(new Command.Promote(SG0, B, new Epoch(1), new Epoch(1)), Deadline.after(LONG));
-            }
-            return fails(UNAVAILABLE);
-        };
-        Node promoted = fence -> attempts.stream().filter("b PRIMARY 2"::equals).count() > 1 ? "b" : fails(UNAVAILABLE);
+        Node hanging =
+                _ -> {
+                    if (System.nanoTime() - start > 2 * SHORT.toNanos()
+                            && authority.image().group(SG0).epoch().equals(new Epoch(1))) {
+                        authority.propose(
+                                new Command.Promote(SG0, B, new Epoch(1), new Epoch(1)),
+                                Deadline.after(LONG));
+                    }
+                    return fails(UNAVAILABLE);
+                };
+        Node promoted =
+                fence ->
+                        attempts.stream().filter("b PRIMARY 2"::equals).count() > 1
+                                ? "b"
+                                : fails(UNAVAILABLE);
         assertThat(read(ReadContext.defaults(), hanging, promoted)).isEqualTo("b");
     }
 
     /** The node may be hung, and its next regular probe is much later. */
     @Test
     void slowCallTriggersAProbe() {
-        Node slow = _ -> {
-            await().atMost(LONG).until(() -> failureReports.suspected().contains(A.uri()));
-            return "a";
-        };
+        Node slow =
+                _ -> {
+                    await().atMost(LONG).until(() -> failureReports.suspected().contains(A.uri()));
+                    return "a";
+                };
         assertThat(read(ReadContext.defaults(), slow, _ -> "b")).isEqualTo("a");
         assertThat(failureReports.suspected()).containsExactly(A.uri());
     }
@@ -163,9 +222,11 @@ class GroupReadsTest {
         useShortMetadataTimeout();
         authority.failConfirmedReads();
         ReadContext context = ReadContext.defaults();
-        Node follower = fence -> fence.confirmation() == Confirmation.NONE ? "b" : fails(UNAVAILABLE);
+        Node follower =
+                fence -> fence.confirmation() == Confirmation.NONE ? "b" : fails(UNAVAILABLE);
         assertThat(read(context, _ -> fails(UNAVAILABLE), follower)).isEqualTo("b");
-        assertThat(context.unconfirmed().orElseThrow()).startsWith("shard group sg0: the metadata owners have not responded for ");
+        assertThat(context.unconfirmed().orElseThrow())
+                .startsWith("shard group sg0: the metadata owners have not responded for ");
         assertThat(calls.readCounts().unconfirmedReads()).isEqualTo(1);
     }
 
@@ -174,7 +235,8 @@ class GroupReadsTest {
     void neverReadsUnconfirmedWhileTheMetadataResponds() {
         useShortMetadataTimeout();
         long start = System.nanoTime();
-        Node follower = _ -> System.nanoTime() - start > 4 * SHORT.toNanos() ? "b" : fails(UNAVAILABLE);
+        Node follower =
+                _ -> System.nanoTime() - start > 4 * SHORT.toNanos() ? "b" : fails(UNAVAILABLE);
         ReadContext context = ReadContext.defaults();
         assertThat(read(context, _ -> fails(UNAVAILABLE), follower)).isEqualTo("b");
         assertThat(context.unconfirmed()).isEmpty();

@@ -18,12 +18,14 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** The nodes are simulated, and background tasks run on the calling thread. */
 class MirroredReadsTest {
@@ -38,9 +40,30 @@ class MirroredReadsTest {
 
     private final ShardClients shards = ShardClients.overChannels(FakeShard::channel);
     private final FakeFailureReports failureReports = new FakeFailureReports();
-    private final InMemoryAuthority authority = new InMemoryAuthority(ClusterImage.initial("cluster", 64, Durability.DEFAULT, List.of(
-            new ShardGroupImage(SG0, PRIMARY, new Epoch(1), 1, List.of(new ReplicaImage(REPLICA, ReplicaState.ACTIVE), new ReplicaImage(STALE, ReplicaState.STALE))),
-            new ShardGroupImage(SG1, member(4), new Epoch(1), 1, List.of(new ReplicaImage(OTHER_REPLICA, ReplicaState.ACTIVE))))));
+    private final InMemoryAuthority authority =
+            new InMemoryAuthority(
+                    ClusterImage.initial(
+                            "cluster",
+                            64,
+                            Durability.DEFAULT,
+                            List.of(
+                                    new ShardGroupImage(
+                                            SG0,
+                                            PRIMARY,
+                                            new Epoch(1),
+                                            1,
+                                            List.of(
+                                                    new ReplicaImage(REPLICA, ReplicaState.ACTIVE),
+                                                    new ReplicaImage(STALE, ReplicaState.STALE))),
+                                    new ShardGroupImage(
+                                            SG1,
+                                            member(4),
+                                            new Epoch(1),
+                                            1,
+                                            List.of(
+                                                    new ReplicaImage(
+                                                            OTHER_REPLICA,
+                                                            ReplicaState.ACTIVE))))));
     private final NodeCaller caller = new NodeCaller(authority, shards, failureReports);
     private final AtomicLong now = new AtomicLong();
     private final MirroredReads mirrored = new MirroredReads(caller, Runnable::run, now::get);
@@ -57,7 +80,11 @@ class MirroredReadsTest {
     }
 
     private void offer() {
-        mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> targets.add(node.address().uri() + " " + fence.confirmation()));
+        mirrored.offer(
+                List.of(SG0),
+                QUICK,
+                (node, fence, deadline) ->
+                        targets.add(node.address().uri() + " " + fence.confirmation()));
     }
 
     @Test
@@ -72,10 +99,13 @@ class MirroredReadsTest {
     @Test
     void slowMirroredReadsAreLessFrequent() {
         for (int i = 0; i < 200; i++) { // over 20 s
-            mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> {
-                now.addAndGet(Duration.ofMillis(400).toNanos());
-                return targets.add("");
-            });
+            mirrored.offer(
+                    List.of(SG0),
+                    QUICK,
+                    (node, fence, deadline) -> {
+                        now.addAndGet(Duration.ofMillis(400).toNanos());
+                        return targets.add("");
+                    });
             now.addAndGet(Duration.ofMillis(100).toNanos());
         }
         assertThat(targets).hasSize(2);
@@ -86,7 +116,8 @@ class MirroredReadsTest {
         offerToBothWhileTheFirstIsCold();
         now.addAndGet(Duration.ofMillis(200).toNanos());
         offerToBothWhileTheFirstIsCold();
-        assertThat(targets).containsExactly(REPLICA.uri(), OTHER_REPLICA.uri(), OTHER_REPLICA.uri());
+        assertThat(targets)
+                .containsExactly(REPLICA.uri(), OTHER_REPLICA.uri(), OTHER_REPLICA.uri());
     }
 
     @Test
@@ -100,23 +131,31 @@ class MirroredReadsTest {
     @Test
     void aPauseEndsWhenAMemberComesBack() {
         offerToBothWhileTheFirstIsCold();
-        authority.propose(new Command.MarkActive(SG0, STALE, new Epoch(1), 1), Deadline.after(Duration.ofMinutes(1)));
+        authority.propose(
+                new Command.MarkActive(SG0, STALE, new Epoch(1), 1),
+                Deadline.after(Duration.ofMinutes(1)));
         targets.clear();
         offer();
         assertThat(targets).hasSize(1);
     }
 
     private void offerToBothWhileTheFirstIsCold() {
-        mirrored.offer(List.of(SG0, SG1), QUICK, (node, fence, deadline) -> {
-            if (node.address().uri().equals(REPLICA.uri())) now.addAndGet(Duration.ofSeconds(1).toNanos());
-            return targets.add(node.address().uri());
-        });
+        mirrored.offer(
+                List.of(SG0, SG1),
+                QUICK,
+                (node, fence, deadline) -> {
+                    if (node.address().uri().equals(REPLICA.uri())) {
+                        now.addAndGet(Duration.ofSeconds(1).toNanos());
+                    }
+                    return targets.add(node.address().uri());
+                });
     }
 
     /** Mirrored reads on cold replicas would slow down primaries that share their machines. */
     @Test
     void doesNotMirrorSlowReads() {
-        mirrored.offer(List.of(SG0), QUICK.plusMillis(1), (node, fence, deadline) -> targets.add(""));
+        mirrored.offer(
+                List.of(SG0), QUICK.plusMillis(1), (node, fence, deadline) -> targets.add(""));
         assertThat(targets).isEmpty();
     }
 
@@ -129,9 +168,13 @@ class MirroredReadsTest {
 
     @Test
     void ignoresFailuresAndKeepsMirroring() {
-        mirrored.offer(List.of(SG0), QUICK, (node, fence, deadline) -> {
-            throw new LynseException(new LynseError.Unavailable("shutting down", Duration.ofSeconds(1)));
-        });
+        mirrored.offer(
+                List.of(SG0),
+                QUICK,
+                (node, fence, deadline) -> {
+                    throw new LynseException(
+                            new LynseError.Unavailable("shutting down", Duration.ofSeconds(1)));
+                });
         now.addAndGet(Duration.ofMillis(200).toNanos());
         offer();
         assertThat(targets).hasSize(1);

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.ShardGroupId;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 class SlowRequestLogTest {
 
@@ -36,8 +39,12 @@ class SlowRequestLogTest {
     @Test
     void logsTheFailuresOfASlowRequest() {
         simulateSlowRequest(SG0, 3_000);
-        assertThat(appender.list).singleElement().satisfies(event -> assertThat(event.getKeyValuePairs().toString())
-                .contains("sg0", "3000", "connection refused=2"));
+        assertThat(appender.list)
+                .singleElement()
+                .satisfies(
+                        event ->
+                                assertThat(event.getKeyValuePairs().toString())
+                                        .contains("sg0", "3000", "connection refused=2"));
     }
 
     @Test
@@ -63,7 +70,8 @@ class SlowRequestLogTest {
         try (var request = requests.begin(group)) {
             for (int i = 0; i < 2; i++) {
                 now.addAndGet(Duration.ofMillis(millis / 2).toNanos());
-                request.recordFailure(new LynseError.Unavailable("connection refused", Duration.ZERO));
+                request.recordFailure(
+                        new LynseError.Unavailable("connection refused", Duration.ZERO));
             }
         }
     }

@@ -6,9 +6,11 @@ import io.lynse.coordinator.routing.RowPartition.Part;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 class ReadServiceTest {
 
@@ -16,18 +18,25 @@ class ReadServiceTest {
 
     @Test
     void splitsLongTextIdsIntoSeveralCalls() {
-        Ids ids = Ids.of(IntStream.range(0, 100).mapToObj(i -> RowId.of(i + "x".repeat(30_000))).toList());
+        Ids ids =
+                Ids.of(
+                        IntStream.range(0, 100)
+                                .mapToObj(i -> RowId.of(i + "x".repeat(30_000)))
+                                .toList());
         int[] rows = IntStream.range(20, 100).toArray();
 
         List<Part> parts = ReadService.splitBySize(new Part(SG0, rows), ids).toList();
 
         assertThat(parts).hasSizeBetween(7, 8).allMatch(part -> part.group().equals(SG0));
-        assertThat(parts.stream().flatMapToInt(part -> IntStream.of(part.rows())).toArray()).isEqualTo(rows);
+        assertThat(parts.stream().flatMapToInt(part -> IntStream.of(part.rows())).toArray())
+                .isEqualTo(rows);
     }
 
     @Test
     void sendsIntegerIdsInOneCall() {
         int[] rows = IntStream.range(0, 1000).toArray();
-        assertThat(ReadService.splitBySize(new Part(SG0, rows), Ids.range(0, 1000))).singleElement().satisfies(part -> assertThat(part.rows()).isEqualTo(rows));
+        assertThat(ReadService.splitBySize(new Part(SG0, rows), Ids.range(0, 1000)))
+                .singleElement()
+                .satisfies(part -> assertThat(part.rows()).isEqualTo(rows));
     }
 }

@@ -3,6 +3,7 @@ package io.lynse.coordinator.shardclient;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
@@ -13,15 +14,21 @@ import io.lynse.model.index.IndexMode;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.UpdateCollection;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class EncodedEntryTest {
 
-    private static final IndexParameters PARAMETERS = IndexParameters.newBuilder().setM(8).setEfSearch(40).build();
+    private static final IndexParameters PARAMETERS =
+            IndexParameters.newBuilder().setM(8).setEfSearch(40).build();
 
-    /** This includes re-creating a lost collection, whose index would otherwise be built with the defaults. */
+    /**
+     * This includes re-creating a lost collection, whose index would otherwise be built with the
+     * defaults.
+     */
     @Test
     void sendsIndexParametersWithIndexMode() throws InvalidProtocolBufferException {
         CollectionImage image = image("HNSW-L2", "{\"m\":8,\"ef_search\":40}");
@@ -36,7 +43,11 @@ class EncodedEntryTest {
     @Test
     void emptyIndexParametersEncodeAsDefaults() throws InvalidProtocolBufferException {
         for (String none : new String[] {"", CollectionImage.NO_PARAMETERS}) {
-            assertThat(UpdateCollection.parseFrom(bytes(OutgoingEntry.setIndex(image("HNSW-L2", none)))).getIndex().getParameters())
+            assertThat(
+                            UpdateCollection.parseFrom(
+                                            bytes(OutgoingEntry.setIndex(image("HNSW-L2", none))))
+                                    .getIndex()
+                                    .getParameters())
                     .isEqualTo(IndexParameters.getDefaultInstance());
         }
     }
@@ -49,7 +60,14 @@ class EncodedEntryTest {
 
     private static CollectionImage image(String mode, String parameters) {
         return new CollectionImage(
-                new CollectionId(1), new CollectionName("db", "c"), 2, ElementType.FLOAT32, null, IndexMode.parse(mode).orElseThrow(), parameters,
-                BucketTable.striped(List.of(new ShardGroupId("sg0")), 4), 0);
+                new CollectionId(1),
+                new CollectionName("db", "c"),
+                2,
+                ElementType.FLOAT32,
+                null,
+                IndexMode.parse(mode).orElseThrow(),
+                parameters,
+                BucketTable.striped(List.of(new ShardGroupId("sg0")), 4),
+                0);
     }
 }

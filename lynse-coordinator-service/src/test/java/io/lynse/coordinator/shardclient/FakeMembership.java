@@ -10,7 +10,10 @@ import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ReadFence;
 
-/** The membership state of a {@link FakeShard}. Like a real node, it applies group assignments and rejects calls with the wrong epoch or an old lease. Guarded by the shard's lock. */
+/**
+ * The membership state of a {@link FakeShard}. Like a real node, it applies group assignments and
+ * rejects calls with the wrong epoch or an old lease. Guarded by the shard's lock.
+ */
 final class FakeMembership {
 
     private final String uri;
@@ -59,7 +62,10 @@ final class FakeMembership {
         lease = leaseEpoch.value();
     }
 
-    /** Applies the probe's assignment, if any, and returns the node's status without the storage statistics. */
+    /**
+     * Applies the probe's assignment, if any, and returns the node's status without the storage
+     * statistics.
+     */
     ProbeReply.Builder handleProbe(ProbeRequest request) {
         String trouble = applyAssignment(request);
         return ProbeReply.newBuilder()
@@ -69,7 +75,11 @@ final class FakeMembership {
                 .setGroup(group)
                 .setSeenEpoch(seenEpoch)
                 .setLedEpoch(ledEpoch)
-                .setCanLead(trouble.isEmpty() && primary && leadingEpoch == seenEpoch && leadingEpoch > 0)
+                .setCanLead(
+                        trouble.isEmpty()
+                                && primary
+                                && leadingEpoch == seenEpoch
+                                && leadingEpoch > 0)
                 .setRole(clusterId.isEmpty() ? "standalone" : primary ? "primary" : "replica")
                 .setTrouble(trouble);
     }
@@ -77,36 +87,59 @@ final class FakeMembership {
     private String applyAssignment(ProbeRequest request) {
         if (!request.hasView()) return "";
         var view = request.getView();
-        if (!clusterId.isEmpty() && !clusterId.equals(view.getClusterId())) return "this node belongs to cluster " + clusterId;
+        if (!clusterId.isEmpty() && !clusterId.equals(view.getClusterId())) {
+            return "this node belongs to cluster " + clusterId;
+        }
         if (view.getPrimaryEpoch() < seenEpoch) return "";
         clusterId = view.getClusterId();
         group = view.getGroup();
         seenEpoch = view.getPrimaryEpoch();
         minActiveMembers = view.getMinActiveMembers();
         String expected = view.getPrimary().getNodeId();
-        primary = view.getPrimary().getUri().equals(uri) && (expected.isEmpty() || expected.equals(nodeId));
-        if (!primary) leadingEpoch = 0;
-        else if (seenEpoch > ledEpoch) leadingEpoch = ledEpoch = seenEpoch;
+        primary =
+                view.getPrimary().getUri().equals(uri)
+                        && (expected.isEmpty() || expected.equals(nodeId));
+        if (!primary) {
+            leadingEpoch = 0;
+        } else if (seenEpoch > ledEpoch) leadingEpoch = ledEpoch = seenEpoch;
         return primary && leadingEpoch == 0 ? "the node restarted and must be promoted again" : "";
     }
 
     void check(ReadFence fence) {
-        check(Fence.newBuilder().setGroup(fence.getGroup()).setPrimaryEpoch(fence.getPrimaryEpoch()).build());
+        check(
+                Fence.newBuilder()
+                        .setGroup(fence.getGroup())
+                        .setPrimaryEpoch(fence.getPrimaryEpoch())
+                        .build());
     }
 
     void check(Fence fence) {
         var id = new ShardGroupId(fence.getGroup());
-        if (!fence.getGroup().equals(group) || !primary) throw new LynseException(new LynseError.NotPrimary(id, "not here"));
-        if (fence.getPrimaryEpoch() < seenEpoch) throw new LynseException(new LynseError.StaleEpoch(new Epoch(fence.getPrimaryEpoch()), new Epoch(seenEpoch)));
-        if (fence.getPrimaryEpoch() > seenEpoch) throw new LynseException(new LynseError.NotPrimary(id, "not adopted yet"));
+        if (!fence.getGroup().equals(group) || !primary) {
+            throw new LynseException(new LynseError.NotPrimary(id, "not here"));
+        }
+        if (fence.getPrimaryEpoch() < seenEpoch) {
+            throw new LynseException(
+                    new LynseError.StaleEpoch(
+                            new Epoch(fence.getPrimaryEpoch()), new Epoch(seenEpoch)));
+        }
+        if (fence.getPrimaryEpoch() > seenEpoch) {
+            throw new LynseException(new LynseError.NotPrimary(id, "not adopted yet"));
+        }
         if (!fence.hasUnderLease()) return;
-        if (fence.getUnderLease() < lease) throw new LynseException(new LynseError.Conflict("lease " + fence.getUnderLease() + " was followed by lease " + lease));
+        if (fence.getUnderLease() < lease) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "lease " + fence.getUnderLease() + " was followed by lease " + lease));
+        }
         lease = fence.getUnderLease();
     }
 
     /** Like {@link #check}, but for a write. */
     void checkCanWrite(Fence fence) {
         check(fence);
-        if (leadingEpoch != seenEpoch) throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));
+        if (leadingEpoch != seenEpoch) {
+            throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -41,19 +42,34 @@ import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** An in-process shard node with no disk or port. It keeps its data in a {@link FakeStore} and applies group assignments like a real node. An assignment makes it the primary unless it was already the primary in that epoch before a restart. {@link #restart} clears the primary role, and {@link #wipe} clears everything. */
+/**
+ * An in-process shard node with no disk or port. It keeps its data in a {@link FakeStore} and
+ * applies group assignments like a real node. An assignment makes it the primary unless it was
+ * already the primary in that epoch before a restart. {@link #restart} clears the primary role, and
+ * {@link #wipe} clears everything.
+ */
 public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoCloseable {
 
-    /** The fault to inject into subsequent writes. A hanging shard does not respond to reads either. */
-    public enum Fault { NONE, REJECTS_BEFORE_WRITE, OVERLOADED, DISCONNECTS_AFTER_WRITE, HANGS }
+    /**
+     * The fault to inject into subsequent writes. A hanging shard does not respond to reads either.
+     */
+    public enum Fault {
+        NONE,
+        REJECTS_BEFORE_WRITE,
+        OVERLOADED,
+        DISCONNECTS_AFTER_WRITE,
+        HANGS
+    }
 
     private final String uri;
     private final FakeStore store = new FakeStore();
@@ -119,9 +135,17 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         return membership.minActiveMembers();
     }
 
-    /** Sets the status reported for every index. It is returned immediately, regardless of the requested wait. */
+    /**
+     * Sets the status reported for every index. It is returned immediately, regardless of the
+     * requested wait.
+     */
     public synchronized void index(boolean building, boolean failed, String state) {
-        index = IndexReport.newBuilder().setBuilding(building).setFailed(failed).setState(state).build();
+        index =
+                IndexReport.newBuilder()
+                        .setBuilding(building)
+                        .setFailed(failed)
+                        .setState(state)
+                        .build();
     }
 
     public synchronized int indexRequestCount() {
@@ -160,7 +184,9 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     }
 
     public synchronized List<String> names() {
-        return store.collections().stream().map(collection -> collection.info.name().toString()).toList();
+        return store.collections().stream()
+                .map(collection -> collection.info.name().toString())
+                .toList();
     }
 
     public synchronized void clearCollections() {
@@ -183,13 +209,17 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     @Override
     public synchronized void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-        respond(reply, () -> membership.handleProbe(request)
-                .setLastLsn(store.lsn())
-                .setCommittedLsn(store.lsn())
-                .setLargestStamp(store.largestStamp())
-                .setLargestCollectionId(largestCollection)
-                .setCopy(dataIntegrity.text())
-                .build());
+        respond(
+                reply,
+                () ->
+                        membership
+                                .handleProbe(request)
+                                .setLastLsn(store.lsn())
+                                .setCommittedLsn(store.lsn())
+                                .setLargestStamp(store.largestStamp())
+                                .setLargestCollectionId(largestCollection)
+                                .setCopy(dataIntegrity.text())
+                                .build());
     }
 
     @Override
@@ -200,8 +230,11 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
             @Override
             public void onNext(WriteChunk chunk) {
-                if (chunk.hasHeader()) header = chunk.getHeader();
-                else body = body.concat(chunk.getData());
+                if (chunk.hasHeader()) {
+                    header = chunk.getHeader();
+                } else {
+                    body = body.concat(chunk.getData());
+                }
             }
 
             @Override
@@ -219,12 +252,21 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     }
 
     private synchronized WriteReply append(WriteHeader header, ByteString body) {
-        if (fault == Fault.REJECTS_BEFORE_WRITE) throw new LynseException(new LynseError.NotPrimary(membership.group(), "injected rejection"));
-        if (fault == Fault.OVERLOADED) throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
+        if (fault == Fault.REJECTS_BEFORE_WRITE) {
+            throw new LynseException(
+                    new LynseError.NotPrimary(membership.group(), "injected rejection"));
+        }
+        if (fault == Fault.OVERLOADED) {
+            throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
+        }
         membership.checkCanWrite(header.getFence());
-        if (header.getEntryBytes() != body.size()) throw new LynseException(new LynseError.Internal("entry is truncated"));
+        if (header.getEntryBytes() != body.size()) {
+            throw new LynseException(new LynseError.Internal("entry is truncated"));
+        }
         WriteReply done = store.append(EntryType.forNumber(header.getEntryType()), body);
-        if (fault == Fault.DISCONNECTS_AFTER_WRITE) throw Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException();
+        if (fault == Fault.DISCONNECTS_AFTER_WRITE) {
+            throw Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException();
+        }
         return done;
     }
 
@@ -236,14 +278,21 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     @Override
     public synchronized void search(SearchRequest request, StreamObserver<SearchReply> reply) {
         if (hangs()) return;
-        respond(reply, () -> {
-            membership.check(request.getFence());
-            FakeCollection collection = store.collection(request.getOptions().getCollectionId());
-            return SearchReply.newBuilder()
-                    .setHits(Wire.hits(collection.search(Wire.vector(request.getVector()), Wire.options(request.getOptions()))))
-                    .setHoldsTextIds(collection.holdsTextIds())
-                    .build();
-        });
+        respond(
+                reply,
+                () -> {
+                    membership.check(request.getFence());
+                    FakeCollection collection =
+                            store.collection(request.getOptions().getCollectionId());
+                    return SearchReply.newBuilder()
+                            .setHits(
+                                    Wire.hits(
+                                            collection.search(
+                                                    Wire.vector(request.getVector()),
+                                                    Wire.options(request.getOptions()))))
+                            .setHoldsTextIds(collection.holdsTextIds())
+                            .build();
+                });
     }
 
     @Override
@@ -261,7 +310,11 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
             @Override
             public void onCompleted() {
-                if (!hangs()) respond(reply, () -> Chunk.newBuilder().setData(batch(body).toByteString()).build());
+                if (!hangs()) {
+                    respond(
+                            reply,
+                            () -> Chunk.newBuilder().setData(batch(body).toByteString()).build());
+                }
             }
         };
     }
@@ -271,11 +324,18 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
             var request = BatchSearchRequest.parseFrom(body);
             membership.check(request.getFence());
             FakeCollection collection = store.collection(request.getOptions().getCollectionId());
-            var queries = new Vectors(
-                    request.getQueries(), request.getDimension(), ElementType.FLOAT32, request.getVectors().asReadOnlyByteBuffer());
+            var queries =
+                    new Vectors(
+                            request.getQueries(),
+                            request.getDimension(),
+                            ElementType.FLOAT32,
+                            request.getVectors().asReadOnlyByteBuffer());
             var out = BatchSearchReply.newBuilder().setHoldsTextIds(collection.holdsTextIds());
             for (int query = 0; query < queries.count(); query++) {
-                out.addResults(Wire.hits(collection.search(queries.row(query), Wire.options(request.getOptions()))));
+                out.addResults(
+                        Wire.hits(
+                                collection.search(
+                                        queries.row(query), Wire.options(request.getOptions()))));
             }
             return out.build();
         } catch (InvalidProtocolBufferException malformed) {
@@ -298,48 +358,72 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     private synchronized ByteString rows(ReadRowsRequest request) {
         membership.check(request.getFence());
-        return Wire.rows(store.collection(request.getCollectionId())
-                        .read(Wire.selection(request), !request.getWithoutVectors(), !request.getWithoutFields()))
+        return Wire.rows(
+                        store.collection(request.getCollectionId())
+                                .read(
+                                        Wire.selection(request),
+                                        !request.getWithoutVectors(),
+                                        !request.getWithoutFields()))
                 .toByteString();
     }
 
     @Override
-    public synchronized void describeCollection(DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
+    public synchronized void describeCollection(
+            DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
         if (hangs()) return;
-        respond(reply, () -> {
-            membership.check(request.getFence());
-            return Wire.state(store.collection(request.getCollectionId()).stats());
-        });
+        respond(
+                reply,
+                () -> {
+                    membership.check(request.getFence());
+                    return Wire.state(store.collection(request.getCollectionId()).stats());
+                });
     }
 
     @Override
-    public synchronized void awaitIndex(AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
-        respond(reply, () -> {
-            membership.check(request.getFence());
-            store.collection(request.getCollectionId());
-            indexRequestCount++;
-            return index;
-        });
+    public synchronized void awaitIndex(
+            AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
+        respond(
+                reply,
+                () -> {
+                    membership.check(request.getFence());
+                    store.collection(request.getCollectionId());
+                    indexRequestCount++;
+                    return index;
+                });
     }
 
     @Override
-    public synchronized void listCollections(ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
-        respond(reply, () -> {
-            membership.check(request.getFence());
-            return ListCollectionsReply.newBuilder()
-                    .addAllDatabases(store.databases())
-                    .addAllCollections(store.collections().stream().map(collection ->
-                            Wire.state(collection.stats()).toBuilder().setIndexParameters(collection.parameters).build()).toList())
-                    .build();
-        });
+    public synchronized void listCollections(
+            ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
+        respond(
+                reply,
+                () -> {
+                    membership.check(request.getFence());
+                    return ListCollectionsReply.newBuilder()
+                            .addAllDatabases(store.databases())
+                            .addAllCollections(
+                                    store.collections().stream()
+                                            .map(
+                                                    collection ->
+                                                            Wire.state(collection.stats())
+                                                                    .toBuilder()
+                                                                    .setIndexParameters(
+                                                                            collection.parameters)
+                                                                    .build())
+                                            .toList())
+                            .build();
+                });
     }
 
     @Override
-    public synchronized void checkpoint(CheckpointRequest request, StreamObserver<CheckpointReply> reply) {
-        respond(reply, () -> {
-            membership.check(request.getFence());
-            return CheckpointReply.newBuilder().setFoldedLsn(store.lsn()).build();
-        });
+    public synchronized void checkpoint(
+            CheckpointRequest request, StreamObserver<CheckpointReply> reply) {
+        respond(
+                reply,
+                () -> {
+                    membership.check(request.getFence());
+                    return CheckpointReply.newBuilder().setFoldedLsn(store.lsn()).build();
+                });
     }
 
     private static <T> void respond(StreamObserver<T> reply, Supplier<T> work) {

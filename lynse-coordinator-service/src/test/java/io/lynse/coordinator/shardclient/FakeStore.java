@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -23,6 +24,7 @@ import io.lynse.wire.v1.RowsCompacted;
 import io.lynse.wire.v1.UpdateCollection;
 import io.lynse.wire.v1.WriteReply;
 import io.lynse.wire.v1.WriteRows;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,7 +35,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The in-memory data of one shard group: databases, collections with their rows, and cached results by write id. Entries are applied as on a real node. */
+/**
+ * The in-memory data of one shard group: databases, collections with their rows, and cached results
+ * by write id. Entries are applied as on a real node.
+ */
 final class FakeStore {
 
     private record CachedResult(long digest, WriteReply reply) {}
@@ -92,7 +97,9 @@ final class FakeStore {
             Request request = request(type, body);
             CachedResult cached = cachedResults.get(request.writeId());
             if (cached != null) {
-                if (cached.digest() != request.digest()) throw new LynseException(new LynseError.KeyReused());
+                if (cached.digest() != request.digest()) {
+                    throw new LynseException(new LynseError.KeyReused());
+                }
                 return cached.reply();
             }
             WriteReply.Builder out = WriteReply.newBuilder().setLsn(++lsn);
@@ -103,79 +110,135 @@ final class FakeStore {
                 out.setRefused(ErrorWire.detail(rejection.error()));
                 targetMissing = rejection.error() instanceof LynseError.NotFound;
             }
-            if (!request.writeId().isEmpty() && !targetMissing) cachedResults.put(request.writeId(), new CachedResult(request.digest(), out.build()));
+            if (!request.writeId().isEmpty() && !targetMissing) {
+                cachedResults.put(
+                        request.writeId(), new CachedResult(request.digest(), out.build()));
+            }
             return out.build();
         } catch (InvalidProtocolBufferException malformed) {
             throw new LynseException(new LynseError.Internal("malformed entry"), malformed);
         }
     }
 
-    private static Request request(EntryType type, ByteString body) throws InvalidProtocolBufferException {
+    private static Request request(EntryType type, ByteString body)
+            throws InvalidProtocolBufferException {
         return switch (type) {
-            case WRITE_ROWS -> new Request(WriteRows.parseFrom(body).getWriteId(), WriteRows.parseFrom(body).getRequestDigest());
-            case MARK_ROWS -> new Request(MarkRows.parseFrom(body).getWriteId(), MarkRows.parseFrom(body).getRequestDigest());
-            case CLAIM_KEY -> new Request(ClaimKey.parseFrom(body).getWriteId(), ClaimKey.parseFrom(body).getRequestDigest());
+            case WRITE_ROWS ->
+                    new Request(
+                            WriteRows.parseFrom(body).getWriteId(),
+                            WriteRows.parseFrom(body).getRequestDigest());
+            case MARK_ROWS ->
+                    new Request(
+                            MarkRows.parseFrom(body).getWriteId(),
+                            MarkRows.parseFrom(body).getRequestDigest());
+            case CLAIM_KEY ->
+                    new Request(
+                            ClaimKey.parseFrom(body).getWriteId(),
+                            ClaimKey.parseFrom(body).getRequestDigest());
             default -> new Request(ByteString.EMPTY, 0);
         };
     }
 
-    private void apply(EntryType type, ByteString body, WriteReply.Builder out) throws InvalidProtocolBufferException {
+    private void apply(EntryType type, ByteString body, WriteReply.Builder out)
+            throws InvalidProtocolBufferException {
         switch (type) {
             case CREATE_DATABASE -> databases.add(CreateDatabase.parseFrom(body).getDatabase());
             case DROP_DATABASE -> {
                 DropDatabase drop = DropDatabase.parseFrom(body);
                 String database = drop.getDatabase();
-                if (!databases.remove(database)) throw new LynseException(new LynseError.NotFound("database", database));
-                collections.values().removeIf(collection -> collection.info.name().database().equals(database) && collection.info.id().value() < drop.getCollectionsBelow());
+                if (!databases.remove(database)) {
+                    throw new LynseException(new LynseError.NotFound("database", database));
+                }
+                collections
+                        .values()
+                        .removeIf(
+                                collection ->
+                                        collection.info.name().database().equals(database)
+                                                && collection.info.id().value()
+                                                        < drop.getCollectionsBelow());
             }
             case CREATE_COLLECTION -> create(CreateCollection.parseFrom(body));
             case DROP_COLLECTION -> {
-                if (collections.remove(DropCollection.parseFrom(body).getCollectionId()) == null) throw collectionNotFound(DropCollection.parseFrom(body).getCollectionId());
+                if (collections.remove(DropCollection.parseFrom(body).getCollectionId()) == null) {
+                    throw collectionNotFound(DropCollection.parseFrom(body).getCollectionId());
+                }
             }
             case UPDATE_COLLECTION -> update(UpdateCollection.parseFrom(body));
             case WRITE_ROWS -> {
                 var rows = WriteRows.parseFrom(body);
                 writeIds.add(rows.getWriteId().toByteArray());
                 largestStamp = Math.max(largestStamp, rows.getStamps().getClock());
-                collection(rows.getCollectionId()).write(Wire.rowBatch(rows), rows.getStamps().getClock());
+                collection(rows.getCollectionId())
+                        .write(Wire.rowBatch(rows), rows.getStamps().getClock());
             }
             case MARK_ROWS -> {
                 var mark = MarkRows.parseFrom(body);
-                collection(mark.getCollectionId()).setTombstones(Wire.ids(mark.getIds()), mark.getDeleted());
+                collection(mark.getCollectionId())
+                        .setTombstones(Wire.ids(mark.getIds()), mark.getDeleted());
             }
             case CLAIM_KEY -> {
                 var claim = ClaimKey.parseFrom(body);
-                out.setClaimed(claim.hasIds() ? KeyClaimed.newBuilder().setIds(claim.getIds()).build() : KeyClaimed.getDefaultInstance());
+                out.setClaimed(
+                        claim.hasIds()
+                                ? KeyClaimed.newBuilder().setIds(claim.getIds()).build()
+                                : KeyClaimed.getDefaultInstance());
             }
-            case COMPACT -> out.setCompacted(RowsCompacted.newBuilder().setRemoved(collection(Compact.parseFrom(body).getCollectionId()).compact()));
+            case COMPACT ->
+                    out.setCompacted(
+                            RowsCompacted.newBuilder()
+                                    .setRemoved(
+                                            collection(Compact.parseFrom(body).getCollectionId())
+                                                    .compact()));
             default -> throw new LynseException(new LynseError.Internal("entry type " + type));
         }
     }
 
     private void create(CreateCollection create) {
-        if (!databases.contains(create.getDatabase())) throw new LynseException(new LynseError.NotFound("database", create.getDatabase()));
+        if (!databases.contains(create.getDatabase())) {
+            throw new LynseException(new LynseError.NotFound("database", create.getDatabase()));
+        }
         var name = new CollectionName(create.getDatabase(), create.getCollection());
-        if (rejectedCollections.contains(name)) throw new LynseException(LynseError.invalid("dim", "told to refuse " + name));
-        if (collections.containsKey(create.getCollectionId())) throw new LynseException(new LynseError.AlreadyExists("collection", create.getCollection()));
-        collections.put(create.getCollectionId(), new FakeCollection(new CollectionInfo(
-                new CollectionId(create.getCollectionId()),
-                name,
-                create.getDimension(),
-                Wire.elementType(create.getElementType()),
-                create.hasDescription() ? create.getDescription() : null,
-                create.hasIndexMode() ? IndexMode.parse(create.getIndexMode()).orElseThrow() : null)));
+        if (rejectedCollections.contains(name)) {
+            throw new LynseException(LynseError.invalid("dim", "told to refuse " + name));
+        }
+        if (collections.containsKey(create.getCollectionId())) {
+            throw new LynseException(
+                    new LynseError.AlreadyExists("collection", create.getCollection()));
+        }
+        collections.put(
+                create.getCollectionId(),
+                new FakeCollection(
+                        new CollectionInfo(
+                                new CollectionId(create.getCollectionId()),
+                                name,
+                                create.getDimension(),
+                                Wire.elementType(create.getElementType()),
+                                create.hasDescription() ? create.getDescription() : null,
+                                create.hasIndexMode()
+                                        ? IndexMode.parse(create.getIndexMode()).orElseThrow()
+                                        : null)));
         collection(create.getCollectionId()).parameters = create.getIndexParameters();
     }
 
     private void update(UpdateCollection update) {
         FakeCollection collection = collection(update.getCollectionId());
-        if (update.hasDescription()) collection.info = FakeCollection.withDescription(collection.info, update.getDescription());
+        if (update.hasDescription()) {
+            collection.info =
+                    FakeCollection.withDescription(collection.info, update.getDescription());
+        }
         if (!update.hasIndex()) return;
         collection.parameters = update.getIndex().getParameters();
         CollectionInfo old = collection.info;
-        collection.info = new CollectionInfo(
-                old.id(), old.name(), old.dimension(), old.elementType(), old.description(),
-                update.getIndex().hasMode() ? IndexMode.parse(update.getIndex().getMode()).orElseThrow() : null);
+        collection.info =
+                new CollectionInfo(
+                        old.id(),
+                        old.name(),
+                        old.dimension(),
+                        old.elementType(),
+                        old.description(),
+                        update.getIndex().hasMode()
+                                ? IndexMode.parse(update.getIndex().getMode()).orElseThrow()
+                                : null);
     }
 
     FakeCollection collection(long id) {

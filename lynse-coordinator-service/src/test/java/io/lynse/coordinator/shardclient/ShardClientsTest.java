@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.Deadline;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
 
 class ShardClientsTest {
 
@@ -19,13 +21,24 @@ class ShardClientsTest {
         var lost = new CopyOnWriteArrayList<String>();
         try (var clients = ShardClients.overChannels(FakeShard::channel)) {
             clients.onConnectionLost(lost::add);
-            // Retry, because such a short-lived connection may close before the listener has seen it open.
-            await().atMost(TIMEOUT).until(() -> {
-                try (var _ = new FakeShard(NODE, "node-a")) {
-                    await().atMost(TIMEOUT).until(() -> clients.at(NODE).probe(Deadline.after(TIMEOUT)) instanceof ProbeOutcome.Responded);
-                }
-                return lost.size() >= 2;
-            });
+            // Retry, because such a short-lived connection may close before the listener has seen
+            // it open.
+            await().atMost(TIMEOUT)
+                    .until(
+                            () -> {
+                                try (var _ = new FakeShard(NODE, "node-a")) {
+                                    await().atMost(TIMEOUT)
+                                            .until(
+                                                    () ->
+                                                            clients.at(NODE)
+                                                                            .probe(
+                                                                                    Deadline.after(
+                                                                                            TIMEOUT))
+                                                                    instanceof
+                                                                    ProbeOutcome.Responded);
+                                }
+                                return lost.size() >= 2;
+                            });
             assertThat(lost).containsOnly(NODE);
         }
     }

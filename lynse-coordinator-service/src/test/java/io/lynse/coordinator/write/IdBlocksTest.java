@@ -19,26 +19,44 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 class IdBlocksTest {
 
     private static final CollectionId DOCS = new CollectionId(1);
     private static final Deadline DEADLINE = Deadline.after(Duration.ofMinutes(1));
 
-    private InMemoryAuthority authority = new InMemoryAuthority(ClusterImage.initial("c", 4, Durability.DEFAULT, List.of(
-            new ShardGroupImage(new ShardGroupId("sg0"), new MemberImage("http://a:1", null), new Epoch(1), 1, List.of()))));
+    private InMemoryAuthority authority =
+            new InMemoryAuthority(
+                    ClusterImage.initial(
+                            "c",
+                            4,
+                            Durability.DEFAULT,
+                            List.of(
+                                    new ShardGroupImage(
+                                            new ShardGroupId("sg0"),
+                                            new MemberImage("http://a:1", null),
+                                            new Epoch(1),
+                                            1,
+                                            List.of()))));
     private IdBlocks blocks = new IdBlocks(authority);
     private int floorLookups;
 
     @BeforeEach
     void declare() {
         authority.propose(new Command.CreateDatabase("db"), DEADLINE);
-        authority.propose(new Command.DeclareCollection(new CollectionName("db", "docs"), new CollectionSpec(0, ElementType.FLOAT32, null), null), DEADLINE);
+        authority.propose(
+                new Command.DeclareCollection(
+                        new CollectionName("db", "docs"),
+                        new CollectionSpec(0, ElementType.FLOAT32, null),
+                        null),
+                DEADLINE);
     }
 
     @Test
@@ -84,19 +102,34 @@ class IdBlocksTest {
         assertThat(take(3)).isEqualTo(new Ids.Range(12, 3));
     }
 
-    /** While the metadata is unavailable, each queued request would wait several seconds in turn. */
+    /**
+     * While the metadata is unavailable, each queued request would wait several seconds in turn.
+     */
     @Test
     void queuedRequestTimesOutAtItsDeadline() throws Exception {
         var started = new CountDownLatch(1);
         var release = new CountDownLatch(1);
-        Thread first = Thread.ofVirtual().start(() -> blocks.take(DOCS, 1, () -> {
-            started.countDown();
-            await(release);
-            return 0;
-        }, DEADLINE));
+        Thread first =
+                Thread.ofVirtual()
+                        .start(
+                                () ->
+                                        blocks.take(
+                                                DOCS,
+                                                1,
+                                                () -> {
+                                                    started.countDown();
+                                                    await(release);
+                                                    return 0;
+                                                },
+                                                DEADLINE));
         started.await();
-        assertThatThrownBy(() -> blocks.take(DOCS, 1, () -> 0, Deadline.after(Duration.ofMillis(20))))
-                .isInstanceOfSatisfying(LynseException.class, late -> assertThat(late.error()).isInstanceOf(LynseError.Unavailable.class));
+        assertThatThrownBy(
+                        () -> blocks.take(DOCS, 1, () -> 0, Deadline.after(Duration.ofMillis(20))))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        late ->
+                                assertThat(late.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
         release.countDown();
         first.join();
     }
@@ -106,8 +139,14 @@ class IdBlocksTest {
     void evictsDroppedCollectionOnNextAllocation() {
         take(2);
         authority.propose(new Command.DropCollection(new CollectionName("db", "docs")), DEADLINE);
-        authority.propose(new Command.DeclareCollection(new CollectionName("db", "more"), new CollectionSpec(0, ElementType.FLOAT32, null), null), DEADLINE);
-        assertThat(blocks.take(new CollectionId(2), 1, () -> 0, DEADLINE)).isEqualTo(new Ids.Range(0, 1));
+        authority.propose(
+                new Command.DeclareCollection(
+                        new CollectionName("db", "more"),
+                        new CollectionSpec(0, ElementType.FLOAT32, null),
+                        null),
+                DEADLINE);
+        assertThat(blocks.take(new CollectionId(2), 1, () -> 0, DEADLINE))
+                .isEqualTo(new Ids.Range(0, 1));
         assertThatThrownBy(() -> take(1)).isInstanceOf(LynseException.class);
         assertThat(floorLookups).as("the floor is looked up again").isEqualTo(2);
     }
@@ -117,14 +156,21 @@ class IdBlocksTest {
     }
 
     private Ids.Range take(int count, long floor) {
-        return blocks.take(DOCS, count, () -> {
-            floorLookups++;
-            return floor;
-        }, DEADLINE);
+        return blocks.take(
+                DOCS,
+                count,
+                () -> {
+                    floorLookups++;
+                    return floor;
+                },
+                DEADLINE);
     }
 
     private List<Command.AllocateIds> allocations() {
-        return authority.commands().stream().filter(Command.AllocateIds.class::isInstance).map(Command.AllocateIds.class::cast).toList();
+        return authority.commands().stream()
+                .filter(Command.AllocateIds.class::isInstance)
+                .map(Command.AllocateIds.class::cast)
+                .toList();
     }
 
     private static void await(CountDownLatch latch) {

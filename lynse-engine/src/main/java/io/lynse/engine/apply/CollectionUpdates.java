@@ -25,8 +25,8 @@ import io.lynse.storage.entry.ApplyResult.RowsMarked;
 import io.lynse.storage.entry.ApplyResult.RowsWritten;
 
 /**
- * Applies entries to the catalog and to the vector collections. Only the apply thread changes them; any thread may read
- * the catalog. See {@link Dataset#apply} for the contract.
+ * Applies entries to the catalog and to the vector collections. Only the apply thread changes them;
+ * any thread may read the catalog. See {@link Dataset#apply} for the contract.
  */
 public final class CollectionUpdates {
 
@@ -45,16 +45,27 @@ public final class CollectionUpdates {
     /** Applies an entry that the catalog already includes. Only its collection may lack it. */
     public Result reapply(Lsn lsn, VectorOperation entry) {
         return switch (entry) {
-            case VectorOperation.WriteRows _, VectorOperation.MarkRows _, VectorOperation.Compact _ -> apply(lsn, entry);
-            case VectorOperation.CreateDatabase _, VectorOperation.DropDatabase _, VectorOperation.CreateCollection _, VectorOperation.DropCollection _,
-                    VectorOperation.UpdateCollection _, VectorOperation.ClaimKey _, VectorOperation.ComputeChecksum _, VectorOperation.Malformed _ -> new DatabaseChanged();
+            case VectorOperation.WriteRows _,
+                    VectorOperation.MarkRows _,
+                    VectorOperation.Compact _ ->
+                    apply(lsn, entry);
+            case VectorOperation.CreateDatabase _,
+                    VectorOperation.DropDatabase _,
+                    VectorOperation.CreateCollection _,
+                    VectorOperation.DropCollection _,
+                    VectorOperation.UpdateCollection _,
+                    VectorOperation.ClaimKey _,
+                    VectorOperation.ComputeChecksum _,
+                    VectorOperation.Malformed _ ->
+                    new DatabaseChanged();
         };
     }
 
     public Result apply(Lsn lsn, VectorOperation entry) {
         try {
             return switch (entry) {
-                case VectorOperation.WriteRows(var id, var batch, var clock) -> write(lsn, id, batch, clock);
+                case VectorOperation.WriteRows(var id, var batch, var clock) ->
+                        write(lsn, id, batch, clock);
                 case VectorOperation.MarkRows(var id, var ids, var deleted) -> {
                     Collection collection = collections.get(id);
                     if (!collection.hasApplied(lsn)) collection.setTombstones(lsn, ids, deleted);
@@ -62,19 +73,24 @@ public final class CollectionUpdates {
                 }
                 case VectorOperation.Compact(var id) -> {
                     Collection collection = collections.get(id);
-                    yield new RowsCompacted(collection.hasApplied(lsn) ? 0 : collection.compact(lsn));
+                    yield new RowsCompacted(
+                            collection.hasApplied(lsn) ? 0 : collection.compact(lsn));
                 }
                 case VectorOperation.ClaimKey(var ids) -> new KeyClaimed(ids);
-                case VectorOperation.ComputeChecksum() -> new DatabaseChanged(); // A checksum entry changes no state.
+                // A checksum entry changes no state.
+                case VectorOperation.ComputeChecksum() -> new DatabaseChanged();
                 case VectorOperation.Malformed(var error) -> new Rejected(error);
                 case VectorOperation.CreateDatabase(var database) -> createDatabase(database);
-                case VectorOperation.DropDatabase(var database, long idLimit) -> dropDatabase(lsn, database, idLimit);
+                case VectorOperation.DropDatabase(var database, long idLimit) ->
+                        dropDatabase(lsn, database, idLimit);
                 case VectorOperation.CreateCollection create -> createCollection(lsn, create);
                 case VectorOperation.DropCollection(var id) -> dropCollection(lsn, id);
                 case VectorOperation.UpdateCollection update -> updateCollection(update);
             };
         } catch (LynseException refused) {
-            if (refused.getCause() instanceof CollectionUnavailableException unavailable) throw unavailable;
+            if (refused.getCause() instanceof CollectionUnavailableException unavailable) {
+                throw unavailable;
+            }
             return new Rejected(refused.error());
         }
     }
@@ -86,10 +102,14 @@ public final class CollectionUpdates {
         int dimension = record.dimensionAt(lsn);
         int batchDimension = batch.vectors().dimension();
         if (batch.count() > 0 && dimension > 0 && batchDimension != dimension) {
-            throw refused("vectors", "Dimension mismatch: expected " + dimension + ", got " + batchDimension);
+            throw refused(
+                    "vectors",
+                    "Dimension mismatch: expected " + dimension + ", got " + batchDimension);
         }
         var ids = collection.write(lsn, batch, clock);
-        if (batch.count() > 0 && record.info().dimension() == 0) catalog = catalog.with(record.withDimension(batchDimension, lsn));
+        if (batch.count() > 0 && record.info().dimension() == 0) {
+            catalog = catalog.with(record.withDimension(batchDimension, lsn));
+        }
         return new RowsWritten(ids);
     }
 
@@ -109,18 +129,32 @@ public final class CollectionUpdates {
 
     private Result createCollection(Lsn lsn, VectorOperation.CreateCollection create) {
         CollectionName name = create.name();
-        if (!catalog.hasDatabase(name.database())) throw new LynseException(new LynseError.NotFound("database", name.database()));
+        if (!catalog.hasDatabase(name.database())) {
+            throw new LynseException(new LynseError.NotFound("database", name.database()));
+        }
         CollectionId id = create.id() != null ? create.id() : new CollectionId(catalog.nextId());
         CollectionRecord sameId = catalog.record(id);
         // This is a retry, whose first response may have been lost.
-        if (sameId != null && sameId.info().name().equals(name)) return new CollectionChanged(sameId.info());
-        if (sameId != null || !catalog.isUnused(id)) {
-            throw new LynseException(new LynseError.Conflict("collection id " + id + " is already assigned to another collection"));
+        if (sameId != null && sameId.info().name().equals(name)) {
+            return new CollectionChanged(sameId.info());
         }
-        if (catalog.find(name).isPresent()) throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
+        if (sameId != null || !catalog.isUnused(id)) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "collection id " + id + " is already assigned to another collection"));
+        }
+        if (catalog.find(name).isPresent()) {
+            throw new LynseException(new LynseError.AlreadyExists("collection", name.collection()));
+        }
         create.spec().requireValid();
-        var info = new CollectionInfo(
-                id, name, create.spec().dimension(), create.spec().elementType(), create.spec().description(), create.mode());
+        var info =
+                new CollectionInfo(
+                        id,
+                        name,
+                        create.spec().dimension(),
+                        create.spec().elementType(),
+                        create.spec().description(),
+                        create.mode());
         var record = new CollectionRecord(info, create.parameters(), lsn, Lsn.NONE);
         collections.open(record, Lsn.NONE);
         catalog = catalog.with(record);
@@ -140,8 +174,12 @@ public final class CollectionUpdates {
         VectorOperation.IndexChange index = update.index();
         if (index != null) {
             IndexMode mode = index.mode();
-            if (mode != null && mode.approximate() && !index.evenIfEmpty() && collections.get(update.id()).counts().rows() == 0) {
-                throw new LynseException(new LynseError.EmptyCollection(record.info().name().collection()));
+            if (mode != null
+                    && mode.approximate()
+                    && !index.evenIfEmpty()
+                    && collections.get(update.id()).counts().rows() == 0) {
+                throw new LynseException(
+                        new LynseError.EmptyCollection(record.info().name().collection()));
             }
             record = record.withIndex(mode, index.parameters());
         }
@@ -152,7 +190,9 @@ public final class CollectionUpdates {
 
     private CollectionRecord record(CollectionId id) {
         CollectionRecord record = catalog.record(id);
-        if (record == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        if (record == null) {
+            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        }
         return record;
     }
 

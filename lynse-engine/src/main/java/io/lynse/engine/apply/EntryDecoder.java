@@ -3,6 +3,7 @@ package io.lynse.engine.apply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -29,11 +30,16 @@ import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.SumRows;
 import io.lynse.wire.v1.UpdateCollection;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+
 import org.jspecify.annotations.Nullable;
 
-/** Decodes log payloads into {@link DecodedEntry} entries. Large values remain views of the input buffer. Stateless. */
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Decodes log payloads into {@link DecodedEntry} entries. Large values remain views of the input
+ * buffer. Stateless.
+ */
 public final class EntryDecoder {
 
     /** The current format version of all entry types. */
@@ -41,12 +47,18 @@ public final class EntryDecoder {
 
     private EntryDecoder() {}
 
-    /** Decodes a payload for submission. A malformed payload gives an {@link VectorOperation.Malformed}. */
+    /**
+     * Decodes a payload for submission. A malformed payload gives an {@link
+     * VectorOperation.Malformed}.
+     */
     public static ParsedEntry parse(int type, int version, ByteBuffer payload) {
         return new ParsedEntry(type, version, payload, decode(type, version, payload));
     }
 
-    /** Returns whether the type or version is unknown, which means that a newer version of Lynse wrote the entry. */
+    /**
+     * Returns whether the type or version is unknown, which means that a newer version of Lynse
+     * wrote the entry.
+     */
     public static boolean isUnknown(int type, int version) {
         EntryType known = EntryType.forNumber(type);
         return known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED || version != VERSION;
@@ -54,8 +66,12 @@ public final class EntryDecoder {
 
     public static DecodedEntry decode(int type, int version, ByteBuffer payload) {
         EntryType known = EntryType.forNumber(type);
-        if (known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED) return malformed("unknown entry type " + type);
-        if (version != VERSION) return malformed("unknown version " + version + " of entry type " + known);
+        if (known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED) {
+            return malformed("unknown entry type " + type);
+        }
+        if (version != VERSION) {
+            return malformed("unknown version " + version + " of entry type " + known);
+        }
         try {
             return decode(known, payload);
         } catch (LynseException rejected) {
@@ -69,11 +85,19 @@ public final class EntryDecoder {
         return switch (type) {
             case CREATE_DATABASE -> {
                 var create = parse(CreateDatabase.parser(), payload);
-                yield withWriteId(new VectorOperation.CreateDatabase(Names.database(create.getDatabase())), create.getWriteId());
+                yield withWriteId(
+                        new VectorOperation.CreateDatabase(Names.database(create.getDatabase())),
+                        create.getWriteId());
             }
             case DROP_DATABASE -> {
                 var drop = parse(DropDatabase.parser(), payload);
-                yield withWriteId(new VectorOperation.DropDatabase(drop.getDatabase(), drop.getCollectionsBelow() == 0 ? Long.MAX_VALUE : drop.getCollectionsBelow()), drop.getWriteId());
+                yield withWriteId(
+                        new VectorOperation.DropDatabase(
+                                drop.getDatabase(),
+                                drop.getCollectionsBelow() == 0
+                                        ? Long.MAX_VALUE
+                                        : drop.getCollectionsBelow()),
+                        drop.getWriteId());
             }
             case CREATE_COLLECTION -> {
                 var create = parse(CreateCollection.parser(), payload);
@@ -81,7 +105,10 @@ public final class EntryDecoder {
             }
             case DROP_COLLECTION -> {
                 var drop = parse(DropCollection.parser(), payload);
-                yield withWriteId(new VectorOperation.DropCollection(new CollectionId(drop.getCollectionId())), drop.getWriteId());
+                yield withWriteId(
+                        new VectorOperation.DropCollection(
+                                new CollectionId(drop.getCollectionId())),
+                        drop.getWriteId());
             }
             case UPDATE_COLLECTION -> {
                 var update = parse(UpdateCollection.parser(), payload);
@@ -89,23 +116,32 @@ public final class EntryDecoder {
             }
             case WRITE_ROWS -> {
                 Wire.RowsEntry rows = Wire.rowsEntry(payload);
-                yield new DecodedEntry(writeRows(rows), WriteId.of(rows.head().getWriteId()), rows.head().getRequestDigest());
+                yield new DecodedEntry(
+                        writeRows(rows),
+                        WriteId.of(rows.head().getWriteId()),
+                        rows.head().getRequestDigest());
             }
             case MARK_ROWS -> {
                 var rows = parse(MarkRows.parser(), payload);
                 yield new DecodedEntry(
-                        new VectorOperation.MarkRows(new CollectionId(rows.getCollectionId()), Wire.ids(rows.getIds()), rows.getDeleted()),
+                        new VectorOperation.MarkRows(
+                                new CollectionId(rows.getCollectionId()),
+                                Wire.ids(rows.getIds()),
+                                rows.getDeleted()),
                         WriteId.of(rows.getWriteId()),
                         rows.getRequestDigest());
             }
             case COMPACT -> {
                 var compact = parse(Compact.parser(), payload);
-                yield withWriteId(new VectorOperation.Compact(new CollectionId(compact.getCollectionId())), compact.getWriteId());
+                yield withWriteId(
+                        new VectorOperation.Compact(new CollectionId(compact.getCollectionId())),
+                        compact.getWriteId());
             }
             case CLAIM_KEY -> {
                 var claim = parse(ClaimKey.parser(), payload);
                 yield new DecodedEntry(
-                        new VectorOperation.ClaimKey(claim.hasIds() ? Wire.range(claim.getIds()) : null),
+                        new VectorOperation.ClaimKey(
+                                claim.hasIds() ? Wire.range(claim.getIds()) : null),
                         WriteId.of(claim.getWriteId()),
                         claim.getRequestDigest());
             }
@@ -113,7 +149,8 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
-            case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("entry type is not set");
+            case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                    throw new IllegalArgumentException("entry type is not set");
         };
     }
 
@@ -143,25 +180,35 @@ public final class EntryDecoder {
 
     private static VectorOperation.IndexChange index(IndexSetting setting) {
         IndexMode mode = setting.hasMode() ? mode(setting.getMode()) : null;
-        return new VectorOperation.IndexChange(mode, parameters(mode, setting.getParameters()), setting.getEvenIfEmpty());
+        return new VectorOperation.IndexChange(
+                mode, parameters(mode, setting.getParameters()), setting.getEvenIfEmpty());
     }
 
-    private static IndexParameters parameters(@Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters message) {
+    private static IndexParameters parameters(
+            @Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters message) {
         return mode == null ? IndexParameters.NONE : IndexWire.parameters(mode, message);
     }
 
     private static VectorOperation writeRows(Wire.RowsEntry rows) {
         RowBatch batch = Wire.rowBatch(rows);
         int invalidRow = batch.vectors().firstNonFiniteRow();
-        if (invalidRow >= 0) throw invalid("vectors", "vector " + invalidRow + " has a component that is not finite");
-        return new VectorOperation.WriteRows(new CollectionId(rows.head().getCollectionId()), batch, rows.head().getStamps().getClock());
+        if (invalidRow >= 0) {
+            throw invalid(
+                    "vectors", "vector " + invalidRow + " has a component that is not finite");
+        }
+        return new VectorOperation.WriteRows(
+                new CollectionId(rows.head().getCollectionId()),
+                batch,
+                rows.head().getStamps().getClock());
     }
 
     private static IndexMode mode(String text) {
-        return IndexMode.parse(text).orElseThrow(() -> invalid("index_mode", "unknown index type '" + text + "'"));
+        return IndexMode.parse(text)
+                .orElseThrow(() -> invalid("index_mode", "unknown index type '" + text + "'"));
     }
 
-    private static <T> T parse(Parser<T> parser, ByteBuffer payload) throws InvalidProtocolBufferException {
+    private static <T> T parse(Parser<T> parser, ByteBuffer payload)
+            throws InvalidProtocolBufferException {
         return parser.parseFrom(payload.duplicate());
     }
 
@@ -170,6 +217,7 @@ public final class EntryDecoder {
     }
 
     private static DecodedEntry malformed(String reason) {
-        return DecodedEntry.anonymous(new VectorOperation.Malformed(LynseError.invalid("data", reason)));
+        return DecodedEntry.anonymous(
+                new VectorOperation.Malformed(LynseError.invalid("data", reason)));
     }
 }

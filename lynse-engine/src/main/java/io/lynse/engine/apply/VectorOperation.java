@@ -9,6 +9,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.storage.entry.Operation;
+
 import org.jspecify.annotations.Nullable;
 
 /** A decoded log entry that has passed all validation that needs no state. */
@@ -16,11 +17,22 @@ public sealed interface VectorOperation extends Operation {
 
     record CreateDatabase(String database) implements VectorOperation {}
 
-    /** @param idLimit the exclusive upper bound of the collection ids that existed when the drop was decided. Newer collections are kept, and so is their database. */
+    /**
+     * @param idLimit the exclusive upper bound of the collection ids that existed when the drop was
+     *     decided. Newer collections are kept, and so is their database.
+     */
     record DropDatabase(String database, long idLimit) implements VectorOperation {}
 
-    /** @param id the collection id, or null to let the catalog assign the next one */
-    record CreateCollection(@Nullable CollectionId id, CollectionName name, CollectionSpec spec, @Nullable IndexMode mode, IndexParameters parameters) implements VectorOperation {}
+    /**
+     * @param id the collection id, or null to let the catalog assign the next one
+     */
+    record CreateCollection(
+            @Nullable CollectionId id,
+            CollectionName name,
+            CollectionSpec spec,
+            @Nullable IndexMode mode,
+            IndexParameters parameters)
+            implements VectorOperation {}
 
     record DropCollection(CollectionId id) implements VectorOperation {}
 
@@ -28,12 +40,18 @@ public sealed interface VectorOperation extends Operation {
      * @param description the new description, or null to keep the current one
      * @param index the new index, or null to keep the current one
      */
-    record UpdateCollection(CollectionId id, @Nullable String description, @Nullable IndexChange index) implements VectorOperation {}
+    record UpdateCollection(
+            CollectionId id, @Nullable String description, @Nullable IndexChange index)
+            implements VectorOperation {}
 
-    /** @param mode the index mode, or null for no index */
+    /**
+     * @param mode the index mode, or null for no index
+     */
     record IndexChange(@Nullable IndexMode mode, IndexParameters parameters, boolean evenIfEmpty) {}
 
-    /** @param clock the clock value for the order stamps of new rows */
+    /**
+     * @param clock the clock value for the order stamps of new rows
+     */
     record WriteRows(CollectionId id, RowBatch batch, long clock) implements VectorOperation {}
 
     record MarkRows(CollectionId id, Ids ids, boolean deleted) implements VectorOperation {}
@@ -47,10 +65,15 @@ public sealed interface VectorOperation extends Operation {
      */
     record ClaimKey(Ids.@Nullable Range ids) implements VectorOperation {}
 
-    /** Changes no data. Each member computes the checksum of its rows when it applies this entry. */
+    /**
+     * Changes no data. Each member computes the checksum of its rows when it applies this entry.
+     */
     record ComputeChecksum() implements VectorOperation {}
 
-    /** A payload that cannot be decoded. This node never appends one. If it arrives through replication, it changes nothing on any member. */
+    /**
+     * A payload that cannot be decoded. This node never appends one. If it arrives through
+     * replication, it changes nothing on any member.
+     */
     record Malformed(LynseError error) implements VectorOperation {}
 
     /** Returns the entry that {@link EntryDecoder} decoded. */

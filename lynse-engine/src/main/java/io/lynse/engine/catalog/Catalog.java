@@ -4,6 +4,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.index.IndexParameters;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -19,10 +20,16 @@ public interface Catalog {
 
     Optional<CollectionInfo> byId(CollectionId id);
 
-    /** Returns the parameters of a collection's requested index, or no parameters if the collection does not exist. */
+    /**
+     * Returns the parameters of a collection's requested index, or no parameters if the collection
+     * does not exist.
+     */
     IndexParameters indexParameters(CollectionId id);
 
-    /** Returns the collections of one database, sorted by name. The list is empty if the database does not exist. */
+    /**
+     * Returns the collections of one database, sorted by name. The list is empty if the database
+     * does not exist.
+     */
     List<CollectionInfo> collections(String database);
 
     /** Returns all collections, sorted by database and then by name. */

@@ -11,8 +11,10 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CatalogCollection;
 import io.lynse.wire.v1.CatalogState;
 import io.lynse.wire.v1.SkippedCollectionIds;
-import java.util.ArrayList;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 
 /** Converts a {@link CatalogImage} to and from its fields in the catalog file. */
 public final class CatalogCodec {
@@ -23,7 +25,8 @@ public final class CatalogCodec {
         out.setNextCollectionId(catalog.nextId()).addAllDatabases(catalog.databases());
         for (CollectionRecord record : catalog.records()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
-            out.addSkippedCollectionIds(SkippedCollectionIds.newBuilder().setStart(range.start()).setEnd(range.end()));
+            out.addSkippedCollectionIds(
+                    SkippedCollectionIds.newBuilder().setStart(range.start()).setEnd(range.end()));
         }
     }
 
@@ -31,31 +34,47 @@ public final class CatalogCodec {
     public static CatalogImage decode(CatalogState state) {
         var records = new ArrayList<CollectionRecord>();
         for (CatalogCollection each : state.getCollectionsList()) {
-            var info = new CollectionInfo(
-                    new CollectionId(each.getCollectionId()),
-                    new CollectionName(each.getDatabase(), each.getCollection()),
-                    each.getDimension(),
-                    Wire.elementType(each.getElementType()),
-                    each.hasDescription() ? each.getDescription() : null,
-                    each.hasIndexMode() ? IndexMode.parse(each.getIndexMode()).orElseThrow() : null);
-            records.add(new CollectionRecord(
-                    info, parameters(info.indexMode(), each.getIndexParameters()), new Lsn(each.getCreatedLsn()), new Lsn(each.getDimensionLsn())));
+            var info =
+                    new CollectionInfo(
+                            new CollectionId(each.getCollectionId()),
+                            new CollectionName(each.getDatabase(), each.getCollection()),
+                            each.getDimension(),
+                            Wire.elementType(each.getElementType()),
+                            each.hasDescription() ? each.getDescription() : null,
+                            each.hasIndexMode()
+                                    ? IndexMode.parse(each.getIndexMode()).orElseThrow()
+                                    : null);
+            records.add(
+                    new CollectionRecord(
+                            info,
+                            parameters(info.indexMode(), each.getIndexParameters()),
+                            new Lsn(each.getCreatedLsn()),
+                            new Lsn(each.getDimensionLsn())));
         }
-        var skipped = new SkippedIds(state.getSkippedCollectionIdsList().stream().map(range -> new SkippedIds.Range(range.getStart(), range.getEnd())).toList());
-        return CatalogImage.of(state.getDatabasesList(), records, state.getNextCollectionId(), skipped);
+        var skipped =
+                new SkippedIds(
+                        state.getSkippedCollectionIdsList().stream()
+                                .map(
+                                        range ->
+                                                new SkippedIds.Range(
+                                                        range.getStart(), range.getEnd()))
+                                .toList());
+        return CatalogImage.of(
+                state.getDatabasesList(), records, state.getNextCollectionId(), skipped);
     }
 
     private static CatalogCollection message(CollectionRecord record) {
         CollectionInfo info = record.info();
-        var out = CatalogCollection.newBuilder()
-                .setCollectionId(info.id().value())
-                .setDatabase(info.name().database())
-                .setCollection(info.name().collection())
-                .setDimension(info.dimension())
-                .setElementType(Wire.elementType(info.elementType()))
-                .setIndexParameters(IndexWire.message(record.indexParameters()))
-                .setCreatedLsn(record.created().value())
-                .setDimensionLsn(record.dimensionFixed().value());
+        var out =
+                CatalogCollection.newBuilder()
+                        .setCollectionId(info.id().value())
+                        .setDatabase(info.name().database())
+                        .setCollection(info.name().collection())
+                        .setDimension(info.dimension())
+                        .setElementType(Wire.elementType(info.elementType()))
+                        .setIndexParameters(IndexWire.message(record.indexParameters()))
+                        .setCreatedLsn(record.created().value())
+                        .setDimensionLsn(record.dimensionFixed().value());
         String description = info.description();
         if (description != null) out.setDescription(description);
         IndexMode mode = info.indexMode();
@@ -63,7 +82,8 @@ public final class CatalogCodec {
         return out.build();
     }
 
-    private static IndexParameters parameters(@Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters given) {
+    private static IndexParameters parameters(
+            @Nullable IndexMode mode, io.lynse.wire.v1.IndexParameters given) {
         return mode == null ? IndexParameters.NONE : IndexWire.parameters(mode, given);
     }
 }

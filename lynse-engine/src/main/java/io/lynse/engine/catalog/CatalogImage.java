@@ -7,6 +7,9 @@ import io.lynse.model.index.IndexParameters;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.wire.v1.CatalogState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -15,12 +18,17 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** The engine's immutable implementation of {@link Catalog}. Every change returns a new image. */
 public final class CatalogImage implements Catalog, DatasetCatalog {
 
-    public static final CatalogImage EMPTY = new CatalogImage(new TreeSet<>(), new TreeMap<>(), new TreeMap<>(CatalogImage::compare), 1, SkippedIds.NONE);
+    public static final CatalogImage EMPTY =
+            new CatalogImage(
+                    new TreeSet<>(),
+                    new TreeMap<>(),
+                    new TreeMap<>(CatalogImage::compare),
+                    1,
+                    SkippedIds.NONE);
 
     private final SortedSet<String> databases;
     private final TreeMap<Long, CollectionRecord> byId;
@@ -29,7 +37,10 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     private final SkippedIds skipped;
 
     private CatalogImage(
-            SortedSet<String> databases, TreeMap<Long, CollectionRecord> byId, TreeMap<CollectionName, CollectionRecord> byName, long nextId,
+            SortedSet<String> databases,
+            TreeMap<Long, CollectionRecord> byId,
+            TreeMap<CollectionName, CollectionRecord> byName,
+            long nextId,
             SkippedIds skipped) {
         this.databases = databases;
         this.byId = byId;
@@ -38,8 +49,18 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         this.skipped = skipped;
     }
 
-    static CatalogImage of(Collection<String> databases, Collection<CollectionRecord> records, long nextId, SkippedIds skipped) {
-        CatalogImage image = new CatalogImage(new TreeSet<>(databases), new TreeMap<>(), new TreeMap<>(CatalogImage::compare), nextId, skipped);
+    static CatalogImage of(
+            Collection<String> databases,
+            Collection<CollectionRecord> records,
+            long nextId,
+            SkippedIds skipped) {
+        CatalogImage image =
+                new CatalogImage(
+                        new TreeSet<>(databases),
+                        new TreeMap<>(),
+                        new TreeMap<>(CatalogImage::compare),
+                        nextId,
+                        skipped);
         for (CollectionRecord record : records) image = image.with(record);
         return image;
     }
@@ -72,7 +93,9 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public List<CollectionInfo> collections(String database) {
-        return collections().stream().filter(info -> info.name().database().equals(database)).toList();
+        return collections().stream()
+                .filter(info -> info.name().database().equals(database))
+                .toList();
     }
 
     @Override
@@ -82,7 +105,9 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public List<StoredCollection> storedCollections() {
-        return records().stream().map(record -> new StoredCollection(record.info().id(), record.created())).toList();
+        return records().stream()
+                .map(record -> new StoredCollection(record.info().id(), record.created()))
+                .toList();
     }
 
     @Override
@@ -139,7 +164,10 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return changed(ids, names, record.info().id());
     }
 
-    /** Removes a collection. Its id is never reused, even if the collection was unknown, because a drop can arrive before the create. */
+    /**
+     * Removes a collection. Its id is never reused, even if the collection was unknown, because a
+     * drop can arrive before the create.
+     */
     public CatalogImage without(CollectionId id) {
         var ids = new TreeMap<>(byId);
         CollectionRecord removed = ids.remove(id.value());
@@ -148,7 +176,10 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         return changed(ids, names, id);
     }
 
-    private CatalogImage changed(TreeMap<Long, CollectionRecord> ids, TreeMap<CollectionName, CollectionRecord> names, CollectionId used) {
+    private CatalogImage changed(
+            TreeMap<Long, CollectionRecord> ids,
+            TreeMap<CollectionName, CollectionRecord> names,
+            CollectionId used) {
         long id = used.value();
         SkippedIds stillSkipped = id < nextId ? skipped.without(id) : skipped.with(nextId, id);
         return new CatalogImage(databases, ids, names, Math.max(nextId, id + 1), stillSkipped);
@@ -161,6 +192,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     }
 
     private static int compare(CollectionName a, CollectionName b) {
-        return Comparator.comparing(CollectionName::database).thenComparing(CollectionName::collection).compare(a, b);
+        return Comparator.comparing(CollectionName::database)
+                .thenComparing(CollectionName::collection)
+                .compare(a, b);
     }
 }

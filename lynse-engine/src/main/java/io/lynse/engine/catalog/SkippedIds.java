@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable set of collection ids that were skipped: they are declared in the cluster metadata but not yet created on this node, although higher ids are. Ids can arrive in any order, because clients create collections concurrently and a group may be unavailable.
+ * An immutable set of collection ids that were skipped: they are declared in the cluster metadata
+ * but not yet created on this node, although higher ids are. Ids can arrive in any order, because
+ * clients create collections concurrently and a group may be unavailable.
  *
  * @param ranges ascending ranges that neither overlap nor touch
  */
@@ -16,7 +18,10 @@ record SkippedIds(List<Range> ranges) {
     record Range(long start, long end) {
 
         Range {
-            if (start < 1 || end <= start) throw new IllegalArgumentException("invalid range of collection ids: " + start + " to " + end);
+            if (start < 1 || end <= start) {
+                throw new IllegalArgumentException(
+                        "invalid range of collection ids: " + start + " to " + end);
+            }
         }
 
         boolean contains(long id) {
@@ -27,7 +32,9 @@ record SkippedIds(List<Range> ranges) {
     SkippedIds {
         ranges = List.copyOf(ranges);
         for (int i = 1; i < ranges.size(); i++) {
-            if (ranges.get(i).start <= ranges.get(i - 1).end) throw new IllegalArgumentException("ranges out of order: " + ranges);
+            if (ranges.get(i).start <= ranges.get(i - 1).end) {
+                throw new IllegalArgumentException("ranges out of order: " + ranges);
+            }
         }
     }
 
@@ -35,7 +42,10 @@ record SkippedIds(List<Range> ranges) {
         return ranges.stream().anyMatch(range -> range.contains(id));
     }
 
-    /** Returns this set plus the possibly empty range from {@code start} (inclusive) to {@code end} (exclusive). The range must be above all ids in this set. */
+    /**
+     * Returns this set plus the possibly empty range from {@code start} (inclusive) to {@code end}
+     * (exclusive). The range must be above all ids in this set.
+     */
     SkippedIds with(long start, long end) {
         if (start == end) return this;
         var more = new ArrayList<>(ranges);

@@ -10,13 +10,15 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.storage.dataset.StateChecksum;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** One view of every collection, all at the same LSN, from which a replica checksum is computed. */
 public final class RetainedViews implements Dataset.ChecksumView {
@@ -31,7 +33,8 @@ public final class RetainedViews implements Dataset.ChecksumView {
     }
 
     /** Retains the views, on the apply thread. Returns null if a collection is unavailable. */
-    public static @Nullable RetainedViews retain(Catalog catalog, OpenCollections collections, RowChecksums sums) {
+    public static @Nullable RetainedViews retain(
+            Catalog catalog, OpenCollections collections, RowChecksums sums) {
         var retained = new RetainedViews(sums);
         try {
             for (CollectionInfo info : catalog.collections()) {
@@ -67,7 +70,10 @@ public final class RetainedViews implements Dataset.ChecksumView {
         } catch (CorruptIndexException damage) {
             collection.reportCorruption(damage);
         } catch (IOException | RuntimeException unreadable) {
-            log.atWarn().addKeyValue("collection", collection.id()).setCause(unreadable).log("rows not summed up");
+            log.atWarn()
+                    .addKeyValue("collection", collection.id())
+                    .setCause(unreadable)
+                    .log("rows not summed up");
         }
         return null;
     }

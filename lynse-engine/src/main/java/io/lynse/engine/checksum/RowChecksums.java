@@ -1,24 +1,30 @@
 package io.lynse.engine.checksum;
 
-import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.row.RowHash;
 import io.lynse.storage.dataset.RowChecksum;
+
+import org.apache.lucene.index.IndexReader.CacheHelper;
+
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.lucene.index.IndexReader.CacheHelper;
 
 /**
- * Computes the checksum of a view from its stored rows. Unlike a checksum that is updated as entries are applied, this detects rows that a flush, merge or replay lost or duplicated. It also adds no cost to writes.
+ * Computes the checksum of a view from its stored rows. Unlike a checksum that is updated as
+ * entries are applied, this detects rows that a flush, merge or replay lost or duplicated. It also
+ * adds no cost to writes.
  *
- * <p>The rows of a segment are immutable, so their total is computed once and cached. For each view, it is then adjusted for obsolete and tombstoned rows. Not thread-safe.
+ * <p>The rows of a segment are immutable, so their total is computed once and cached. For each
+ * view, it is then adjusted for obsolete and tombstoned rows. Not thread-safe.
  */
 public final class RowChecksums {
 
-    private final Map<Object, Long> bySegment = new ConcurrentHashMap<>(); // The checksum of all documents of a segment, counted as live rows.
+    // The checksum of all documents of a segment, counted as live rows.
+    private final Map<Object, Long> bySegment = new ConcurrentHashMap<>();
 
     /** Computes the checksum of a view, which the caller must keep retained. */
     public RowChecksum compute(ReadView view) throws IOException {
@@ -48,8 +54,11 @@ public final class RowChecksums {
         for (int doc = 0; doc < segment.size(); doc++) {
             if (segment.isLive(doc)) continue;
             sum -= stateHash(rows, doc, false);
-            if (segment.isTombstoned(doc)) sum += stateHash(rows, doc, true);
-            else count--;
+            if (segment.isTombstoned(doc)) {
+                sum += stateHash(rows, doc, true);
+            } else {
+                count--;
+            }
         }
         return new RowChecksum(count, sum);
     }

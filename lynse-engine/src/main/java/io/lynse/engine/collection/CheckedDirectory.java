@@ -1,6 +1,5 @@
 package io.lynse.engine.collection;
 
-import java.io.IOException;
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.store.ChecksumIndexInput;
 import org.apache.lucene.store.Directory;
@@ -8,7 +7,13 @@ import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 
-/** Verifies the checksum of a metadata file before Lucene parses it. Lucene reads these small files into the heap and verifies them only afterwards, so a corrupt length field could otherwise cause a huge allocation. */
+import java.io.IOException;
+
+/**
+ * Verifies the checksum of a metadata file before Lucene parses it. Lucene reads these small files
+ * into the heap and verifies them only afterwards, so a corrupt length field could otherwise cause
+ * a huge allocation.
+ */
 final class CheckedDirectory extends FilterDirectory {
 
     CheckedDirectory(Directory in) {

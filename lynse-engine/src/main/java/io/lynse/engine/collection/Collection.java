@@ -17,6 +17,11 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
 import io.lynse.storage.dataset.ScrubRateLimiter;
+
+import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.index.DirectoryReader;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -25,19 +30,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import org.apache.lucene.index.CorruptIndexException;
-import org.apache.lucene.index.DirectoryReader;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One collection of this node. Entries are applied to it by one thread in LSN order; each is applied once, because an entry
- * that it already holds is left out. Reads run beside that, each on one {@link ReadView}, and wait for nothing.
+ * One collection of this node. Entries are applied to it by one thread in LSN order; each is
+ * applied once, because an entry that it already holds is left out. Reads run beside that, each on
+ * one {@link ReadView}, and wait for nothing.
  *
- * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.Memtable recent rows}, and a view that shows it is published
- * with one write; {@link FlushCycle} brings it to Lucene behind everybody's back.
+ * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.Memtable recent rows}, and
+ * a view that shows it is published with one write; {@link FlushCycle} brings it to Lucene behind
+ * everybody's back.
  *
- * <p>When Lucene or the disk fails, memory and files may disagree. The collection then answers nothing more and says why; its
- * committed files and the log still have everything, so opening it again repairs what can be repaired.
+ * <p>When Lucene or the disk fails, memory and files may disagree. The collection then answers
+ * nothing more and says why; its committed files and the log still have everything, so opening it
+ * again repairs what can be repaired.
  */
 public final class Collection implements AutoCloseable {
 
@@ -47,7 +52,12 @@ public final class Collection implements AutoCloseable {
     private final CollectionIndex index;
     private final VerificationState verification;
 
-    private Collection(CollectionState state, CollectionFiles files, CommitCycle commits, CollectionIndex index, VerificationState verification) {
+    private Collection(
+            CollectionState state,
+            CollectionFiles files,
+            CommitCycle commits,
+            CollectionIndex index,
+            VerificationState verification) {
         this.state = state;
         this.files = files;
         this.commits = commits;
@@ -60,21 +70,40 @@ public final class Collection implements AutoCloseable {
      *
      * @param dimension the vector dimension, or 0 if no row was ever inserted
      * @param createdLsn the LSN of the entry that created the collection
-     * @param flushedLsn the last flushed LSN according to the catalog. The files may contain later entries. If it is {@link Lsn#NONE}, the files need not exist yet.
+     * @param flushedLsn the last flushed LSN according to the catalog. The files may contain later
+     *     entries. If it is {@link Lsn#NONE}, the files need not exist yet.
      * @param requestedIndex the index that merges should build, or null for none
-     * @param verifyOnOpenBytes the size up to which file checksums are verified before returning. For larger collections, the caller must call {@link #verify}.
+     * @param verifyOnOpenBytes the size up to which file checksums are verified before returning.
+     *     For larger collections, the caller must call {@link #verify}.
      * @throws CollectionUnavailableException if the files are corrupt or missing
      */
     public static Collection open(
-            Path path, CollectionId id, int dimension, ElementType elementType, Lsn createdLsn, Lsn flushedLsn, FlushScheduler flushScheduler,
-            @Nullable HnswIndex requestedIndex, IndexScheduler indexScheduler, long verifyOnOpenBytes) {
+            Path path,
+            CollectionId id,
+            int dimension,
+            ElementType elementType,
+            Lsn createdLsn,
+            Lsn flushedLsn,
+            FlushScheduler flushScheduler,
+            @Nullable HnswIndex requestedIndex,
+            IndexScheduler indexScheduler,
+            long verifyOnOpenBytes) {
         CollectionFiles files = null;
         DirectoryReader reader = null;
         var opened = new AtomicReference<@Nullable Collection>();
         try {
-            if (!flushedLsn.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) throw new IOException("the files are missing");
-            files = CollectionFiles.open(path, elementType, indexScheduler.builds(), indexScheduler.mergeListener(() -> onMergeFinished(opened)));
-            Lsn applied = Collections.max(List.of(files.initialCommit().flushedLsn(), createdLsn, flushedLsn));
+            if (!flushedLsn.equals(Lsn.NONE) && !CollectionFiles.hasCommit(path)) {
+                throw new IOException("the files are missing");
+            }
+            files =
+                    CollectionFiles.open(
+                            path,
+                            elementType,
+                            indexScheduler.builds(),
+                            indexScheduler.mergeListener(() -> onMergeFinished(opened)));
+            Lsn applied =
+                    Collections.max(
+                            List.of(files.initialCommit().flushedLsn(), createdLsn, flushedLsn));
             reader = files.read();
             boolean verifyOnOpen = files.bytes(reader) <= verifyOnOpenBytes;
             if (verifyOnOpen) FileChecksumVerifier.check(reader, () -> false);
@@ -82,39 +111,74 @@ public final class Collection implements AutoCloseable {
             FileChecksumVerifier.check(path, stored, files.initialCommit().counts());
             var index = new CollectionIndex(files.merges(), requestedIndex, stored.reader());
             var commits = new CommitState(files, applied);
-            var state = new CollectionState(id, elementType, flushScheduler, files, commits, index, indexScheduler, stored, applied, dimension);
-            var collection = new Collection(state, files, new CommitCycle(state, files, commits), index, new VerificationState(state, verifyOnOpen));
+            var state =
+                    new CollectionState(
+                            id,
+                            elementType,
+                            flushScheduler,
+                            files,
+                            commits,
+                            index,
+                            indexScheduler,
+                            stored,
+                            applied,
+                            dimension);
+            var collection =
+                    new Collection(
+                            state,
+                            files,
+                            new CommitCycle(state, files, commits),
+                            index,
+                            new VerificationState(state, verifyOnOpen));
             opened.set(collection);
             return collection;
         } catch (IOException | RuntimeException cause) {
             throw openFailure(path, reader, files, cause);
         } catch (InternalError unreadable) {
             throw openFailure(path, reader, files, new MappedReadFailure(unreadable));
-        } catch (Error cause) { // For example, out of memory. Release the files so that the next attempt can open them.
+        } catch (Error cause) { // For example, out of memory. Release the files so that the next
+            // attempt can open them.
             closeQuietly(reader, new IOException(cause));
             closeQuietly(files, new IOException(cause));
             throw cause;
         }
     }
 
-    private static CollectionUnavailableException openFailure(Path path, @Nullable DirectoryReader reader, @Nullable CollectionFiles files, Exception cause) {
+    private static CollectionUnavailableException openFailure(
+            Path path,
+            @Nullable DirectoryReader reader,
+            @Nullable CollectionFiles files,
+            Exception cause) {
         closeQuietly(reader, cause);
         closeQuietly(files, cause);
-        return new CollectionUnavailableException("cannot open the collection files in " + path + " cannot be used: " + cause.getMessage(), cause);
+        return new CollectionUnavailableException(
+                "cannot open the collection files in "
+                        + path
+                        + " cannot be used: "
+                        + cause.getMessage(),
+                cause);
     }
 
-    /** Returns whether checksum verification of the opened files is still pending. The collection serves requests in the meantime. Rows returned with their vectors are verified against their hashes, but a search may miss a row whose vector is corrupt. */
+    /**
+     * Returns whether checksum verification of the opened files is still pending. The collection
+     * serves requests in the meantime. Rows returned with their vectors are verified against their
+     * hashes, but a search may miss a row whose vector is corrupt.
+     */
     public boolean isVerifying() {
         return !verification.isDone();
     }
 
-    /** Verifies the file checksums if that was deferred at open. This can take a long time. Corruption makes the collection unavailable. */
+    /**
+     * Verifies the file checksums if that was deferred at open. This can take a long time.
+     * Corruption makes the collection unavailable.
+     */
     public void verify() {
         verification.run();
     }
 
     /**
-     * Verifies the flushed files and rows at a limited rate. Corruption makes the collection unavailable.
+     * Verifies the flushed files and rows at a limited rate. Corruption makes the collection
+     * unavailable.
      *
      * @return false if the scrub was cancelled or found corruption
      */
@@ -144,14 +208,23 @@ public final class Collection implements AutoCloseable {
      * Permanently rolls a closed collection back to an earlier commit.
      *
      * @param generation the generation of a {@link CommitPin}
-     * @param logEnd the last committed entry in the log. If the requested commit is missing and the latest commit is ahead of this entry, the collection becomes unavailable, because it would skip the next writes.
+     * @param logEnd the last committed entry in the log. If the requested commit is missing and the
+     *     latest commit is ahead of this entry, the collection becomes unavailable, because it
+     *     would skip the next writes.
      * @throws java.io.UncheckedIOException on an I/O error
      */
     public static void rollBack(Path path, long generation, Lsn logEnd) {
         try {
             CollectionFiles.keepOnly(path, generation, logEnd);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot roll back to commit " + generation + " in " + path + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot roll back to commit "
+                            + generation
+                            + " in "
+                            + path
+                            + ": "
+                            + failure.getMessage(),
+                    failure);
         }
     }
 
@@ -161,11 +234,19 @@ public final class Collection implements AutoCloseable {
      * @param dimension the vector dimension, or 0 if no row was ever inserted
      * @param flushedLsn the last flushed LSN. If it is {@link Lsn#NONE}, the files need not exist.
      * @param cancelled stops the check when it returns true
-     * @throws IOException if the collection cannot be opened or is corrupt. Corruption can also cause a RuntimeException.
+     * @throws IOException if the collection cannot be opened or is corrupt. Corruption can also
+     *     cause a RuntimeException.
      */
-    public static void check(Path path, int dimension, ElementType elementType, Lsn flushedLsn, BooleanSupplier cancelled) throws IOException {
-        if (CollectionFiles.hasCommit(path)) CollectionFiles.check(path, dimension, elementType, cancelled);
-        else if (!flushedLsn.equals(Lsn.NONE)) throw new IOException("the files are missing");
+    public static void check(
+            Path path,
+            int dimension,
+            ElementType elementType,
+            Lsn flushedLsn,
+            BooleanSupplier cancelled)
+            throws IOException {
+        if (CollectionFiles.hasCommit(path)) {
+            CollectionFiles.check(path, dimension, elementType, cancelled);
+        } else if (!flushedLsn.equals(Lsn.NONE)) throw new IOException("the files are missing");
     }
 
     public CollectionId id() {
@@ -202,13 +283,18 @@ public final class Collection implements AutoCloseable {
         return state.write(lsn, batch, clock);
     }
 
-    /** Sets or clears tombstones. Unknown ids are ignored. Throws the same exceptions as {@link #write}. */
+    /**
+     * Sets or clears tombstones. Unknown ids are ignored. Throws the same exceptions as {@link
+     * #write}.
+     */
     public void setTombstones(Lsn lsn, Ids ids, boolean tombstone) {
-        state.apply(lsn, () -> {
-            RowTable rows = state.rows();
-            if (rows != null) rows.setTombstones(ids, tombstone);
-            return true;
-        });
+        state.apply(
+                lsn,
+                () -> {
+                    RowTable rows = state.rows();
+                    if (rows != null) rows.setTombstones(ids, tombstone);
+                    return true;
+                });
     }
 
     /**
@@ -217,24 +303,32 @@ public final class Collection implements AutoCloseable {
      * @return the number of rows removed
      */
     public long compact(Lsn lsn) {
-        return state.apply(lsn, () -> {
-            RowTable rows = state.flushAll();
-            if (rows == null) return 0L;
-            long removed = Compaction.deleteTombstoned(files.writer(), rows.segments());
-            rows.onCompacted(removed);
-            if (removed > 0) state.segmentWriter().reopen(rows);
-            return removed;
-        });
+        return state.apply(
+                lsn,
+                () -> {
+                    RowTable rows = state.flushAll();
+                    if (rows == null) return 0L;
+                    long removed = Compaction.deleteTombstoned(files.writer(), rows.segments());
+                    rows.onCompacted(removed);
+                    if (removed > 0) state.segmentWriter().reopen(rows);
+                    return removed;
+                });
     }
 
-    /** Sets the index to build, or none if null. Searches stay exact until {@link #indexBuilt} completes. Does nothing if the collection has failed, because the index is requested again when it is reopened. */
+    /**
+     * Sets the index to build, or none if null. Searches stay exact until {@link #indexBuilt}
+     * completes. Does nothing if the collection has failed, because the index is requested again
+     * when it is reopened.
+     */
     public void requestIndex(@Nullable HnswIndex requestedIndex) {
-        state.run(() -> {
-            if (requestedIndex != null) state.flushAll(); // Flush first, so that the build covers all rows.
-            state.flushCycle().hasGraph(requestedIndex != null);
-            index.request(requestedIndex, state.latest().reader());
-            files.writer().maybeMerge();
-        });
+        state.run(
+                () -> {
+                    // Flush first, so that the build covers all rows.
+                    if (requestedIndex != null) state.flushAll();
+                    state.flushCycle().hasGraph(requestedIndex != null);
+                    index.request(requestedIndex, state.latest().reader());
+                    files.writer().maybeMerge();
+                });
     }
 
     /** Resumes an index build that a shutdown interrupted. Call once, after log replay. */
@@ -256,7 +350,10 @@ public final class Collection implements AutoCloseable {
         return index.builds();
     }
 
-    /** Returns a future that completes when the requested index is ready, its build fails, or the collection is closed. */
+    /**
+     * Returns a future that completes when the requested index is ready, its build fails, or the
+     * collection is closed.
+     */
     public CompletableFuture<IndexState> indexBuilt() {
         return index.built();
     }
@@ -266,10 +363,12 @@ public final class Collection implements AutoCloseable {
         Collection collection = opened.get();
         if (collection == null) return;
         collection.state.flushCycle().refresh();
-        collection.state.run(() -> {
-            collection.index.onReaderPublished(collection.state.latest().reader()); // A failed merge also changes the index state.
-            collection.files.writer().maybeMerge();
-        });
+        collection.state.run(
+                () -> {
+                    // A failed merge also changes the index state.
+                    collection.index.onReaderPublished(collection.state.latest().reader());
+                    collection.files.writer().maybeMerge();
+                });
     }
 
     /** Returns the counts as of the last applied entry. Call only from the apply thread. */
@@ -278,7 +377,8 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Returns a view that includes the last applied entry. Does not block. The caller must close the view.
+     * Returns a view that includes the last applied entry. Does not block. The caller must close
+     * the view.
      *
      * @throws LynseException Unavailable if the collection has failed
      */
@@ -297,9 +397,11 @@ public final class Collection implements AutoCloseable {
     }
 
     /**
-     * Flushes and fsyncs all rows as the first phase of a commit. {@link #finishCommit} completes it. Does nothing if the last commit is up to date.
+     * Flushes and fsyncs all rows as the first phase of a commit. {@link #finishCommit} completes
+     * it. Does nothing if the last commit is up to date.
      *
-     * @param upTo the LSN that the commit covers. Every entry up to it must have been applied, to this or another collection.
+     * @param upTo the LSN that the commit covers. Every entry up to it must have been applied, to
+     *     this or another collection.
      */
     public void prepareCommit(Lsn upTo) {
         commits.prepare(upTo);
@@ -309,13 +411,17 @@ public final class Collection implements AutoCloseable {
         commits.finish();
     }
 
-    /** Protects the files of the last commit from deletion by later commits and merges. Returns null if there is no commit or the collection has failed. */
+    /**
+     * Protects the files of the last commit from deletion by later commits and merges. Returns null
+     * if there is no commit or the collection has failed.
+     */
     public @Nullable CommitPin pinCommit() {
         return commits.pin();
     }
 
     /**
-     * Returns the last LSN that the committed files cover, or {@link Lsn#NONE} if there is no commit. Recovery needs the log from the next entry on.
+     * Returns the last LSN that the committed files cover, or {@link Lsn#NONE} if there is no
+     * commit. Recovery needs the log from the next entry on.
      *
      * @param upTo an LSN up to which every entry has been applied
      */
@@ -328,7 +434,10 @@ public final class Collection implements AutoCloseable {
         return commits.committedLsn();
     }
 
-    /** Closes the collection without committing. Reads in progress keep their views until they finish. */
+    /**
+     * Closes the collection without committing. Reads in progress keep their views until they
+     * finish.
+     */
     @Override
     public void close() {
         state.close();

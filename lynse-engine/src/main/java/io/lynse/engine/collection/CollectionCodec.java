@@ -1,13 +1,18 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
+import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.VectorsFormat;
 import io.lynse.model.ElementType;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 
-/** Lucene's default codec with a custom vector format. It keeps the default codec name, so everything except the vectors is readable by stock Lucene. Segments written by older Lynse versions name {@code Lucene99HnswVectorsFormat} and are read by that Lucene class. */
+/**
+ * Lucene's default codec with a custom vector format. It keeps the default codec name, so
+ * everything except the vectors is readable by stock Lucene. Segments written by older Lynse
+ * versions name {@code Lucene99HnswVectorsFormat} and are read by that Lucene class.
+ */
 final class CollectionCodec extends Lucene104Codec {
 
     private final KnnVectorsFormat vectors;

@@ -8,15 +8,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexCommit;
@@ -32,11 +24,29 @@ import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.ReadAdvice;
 
-/** The Lucene index of one collection. Commits are always explicit. Changes since the last commit are in the log, so replay would apply them twice if Lucene committed them without recording their LSN. */
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The Lucene index of one collection. Commits are always explicit. Changes since the last commit
+ * are in the log, so replay would apply them twice if Lucene committed them without recording their
+ * LSN.
+ */
 final class CollectionFiles implements AutoCloseable {
 
-    /** Lucene buffers vectors on the heap until it writes a segment, and several collections may do so at the same time. */
-    private static final double BUFFER_MIB = Math.clamp(Runtime.getRuntime().maxMemory() / 8 >> 20, 4, 64);
+    /**
+     * Lucene buffers vectors on the heap until it writes a segment, and several collections may do
+     * so at the same time.
+     */
+    private static final double BUFFER_MIB =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 8 >> 20, 4, 64);
 
     private final Path path;
     private final Directory directory;
@@ -46,7 +56,12 @@ final class CollectionFiles implements AutoCloseable {
     private final CommitData initialCommit;
 
     private CollectionFiles(
-            Path path, Directory directory, IndexWriter writer, SnapshotDeletionPolicy commits, GraphMerges merges, CommitData initialCommit) {
+            Path path,
+            Directory directory,
+            IndexWriter writer,
+            SnapshotDeletionPolicy commits,
+            GraphMerges merges,
+            CommitData initialCommit) {
         this.path = path;
         this.directory = directory;
         this.writer = writer;
@@ -62,8 +77,11 @@ final class CollectionFiles implements AutoCloseable {
      * @param mergeListener notified of every merge
      * @throws IOException if the files are corrupt. Corruption can also cause a RuntimeException.
      */
-    static CollectionFiles open(Path path, ElementType elements, GraphBuilds builds, GraphMerges.Listener mergeListener) throws IOException {
-        AtomicFile.makeDirectory(path); // Lucene syncs the directory's contents, but not its entry in the parent.
+    static CollectionFiles open(
+            Path path, ElementType elements, GraphBuilds builds, GraphMerges.Listener mergeListener)
+            throws IOException {
+        // Lucene syncs the directory's contents, but not its entry in the parent.
+        AtomicFile.makeDirectory(path);
         var mapped = new MMapDirectory(path);
         var directory = new CheckedDirectory(mapped);
         try {
@@ -73,9 +91,16 @@ final class CollectionFiles implements AutoCloseable {
             var buildCounter = new GraphBuildCounter();
             var merges = new GraphMerges(builds, buildCounter, mergeListener);
             var commits = new SnapshotDeletionPolicy(new KeepOnlyLastCommitDeletionPolicy());
-            var writer = new IndexWriter(directory, config(new CollectionCodec(elements, builds, buildCounter), merges, commits));
+            var writer =
+                    new IndexWriter(
+                            directory,
+                            config(
+                                    new CollectionCodec(elements, builds, buildCounter),
+                                    merges,
+                                    commits));
             try {
-                CommitData initialCommit = exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NONE;
+                CommitData initialCommit =
+                        exists ? CommitData.of(writer.getLiveCommitData()) : CommitData.NONE;
                 return new CollectionFiles(path, directory, writer, commits, merges, initialCommit);
             } catch (RuntimeException failure) {
                 writer.rollback();
@@ -95,11 +120,16 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /** See {@link Collection#check}. */
-    static void check(Path path, int dimension, ElementType elements, BooleanSupplier cancelled) throws IOException {
-        try (var directory = new CheckedDirectory(new MMapDirectory(path)); DirectoryReader reader = DirectoryReader.open(directory)) {
+    static void check(Path path, int dimension, ElementType elements, BooleanSupplier cancelled)
+            throws IOException {
+        try (var directory = new CheckedDirectory(new MMapDirectory(path));
+                DirectoryReader reader = DirectoryReader.open(directory)) {
             FileChecksumVerifier.check(reader, cancelled);
             SegmentSet stored = SegmentSet.of(reader, dimension, elements);
-            FileChecksumVerifier.check(path, stored, CommitData.of(reader.getIndexCommit().getUserData().entrySet()).counts());
+            FileChecksumVerifier.check(
+                    path,
+                    stored,
+                    CommitData.of(reader.getIndexCommit().getUserData().entrySet()).counts());
             FileChecksumVerifier.checkRows(stored, cancelled);
         }
     }
@@ -131,9 +161,14 @@ final class CollectionFiles implements AutoCloseable {
         return FileChecksumVerifier.bytes(directory, reader);
     }
 
-    /** Fsyncs the reader's files. A commit would do this too, but while holding the collection lock. */
+    /**
+     * Fsyncs the reader's files. A commit would do this too, but while holding the collection lock.
+     */
     void sync(DirectoryReader reader) throws IOException {
-        List<String> names = reader.getIndexCommit().getFileNames().stream().filter(name -> !name.startsWith(IndexFileNames.SEGMENTS)).toList();
+        List<String> names =
+                reader.getIndexCommit().getFileNames().stream()
+                        .filter(name -> !name.startsWith(IndexFileNames.SEGMENTS))
+                        .toList();
         directory.sync(names);
     }
 
@@ -154,7 +189,8 @@ final class CollectionFiles implements AutoCloseable {
     }
 
     /**
-     * Lists the files of a pinned commit with their footer checksums. Also works after {@link #close}.
+     * Lists the files of a pinned commit with their footer checksums. Also works after {@link
+     * #close}.
      *
      * @param prefix the prefix for the file names
      */
@@ -164,7 +200,12 @@ final class CollectionFiles implements AutoCloseable {
             for (String name : commit.getFileNames()) {
                 try (IndexInput file = pinned.openInput(name, IOContext.READONCE)) {
                     long checksum = CodecUtil.retrieveChecksum(file);
-                    all.add(new CheckpointFile(prefix + name, file.length(), file.length() - Long.BYTES, (int) checksum));
+                    all.add(
+                            new CheckpointFile(
+                                    prefix + name,
+                                    file.length(),
+                                    file.length() - Long.BYTES,
+                                    (int) checksum));
                 }
             }
         }
@@ -185,9 +226,13 @@ final class CollectionFiles implements AutoCloseable {
         }
     }
 
-    /** Deletes all other commits from an index that is not open. Lucene deletes the unreferenced files on the next open. */
+    /**
+     * Deletes all other commits from an index that is not open. Lucene deletes the unreferenced
+     * files on the next open.
+     */
     static void keepOnly(Path path, long generation, Lsn logEnd) throws IOException {
-        String kept = IndexFileNames.fileNameFromGeneration(IndexFileNames.SEGMENTS, "", generation);
+        String kept =
+                IndexFileNames.fileNameFromGeneration(IndexFileNames.SEGMENTS, "", generation);
         if (!Files.exists(path.resolve(kept))) {
             if (isAheadOf(path, logEnd)) hideCommits(path);
             return; // Opening the collection reports the problem.
@@ -195,7 +240,9 @@ final class CollectionFiles implements AutoCloseable {
         try (Stream<Path> files = Files.list(path)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
-                boolean commit = name.startsWith(IndexFileNames.SEGMENTS) || name.startsWith(IndexFileNames.PENDING_SEGMENTS);
+                boolean commit =
+                        name.startsWith(IndexFileNames.SEGMENTS)
+                                || name.startsWith(IndexFileNames.PENDING_SEGMENTS);
                 if (commit && !name.equals(kept)) Files.delete(file);
             }
         }
@@ -205,7 +252,9 @@ final class CollectionFiles implements AutoCloseable {
     private static boolean isAheadOf(Path path, Lsn logEnd) throws IOException {
         if (!hasCommit(path)) return false;
         try (Directory directory = new MMapDirectory(path)) {
-            CommitData latest = CommitData.of(SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
+            CommitData latest =
+                    CommitData.of(
+                            SegmentInfos.readLatestCommit(directory).getUserData().entrySet());
             return latest.flushedLsn().compareTo(logEnd) > 0;
         } catch (IOException | RuntimeException unreadable) {
             return false; // Opening the collection also fails, and reports the cause.
@@ -217,7 +266,9 @@ final class CollectionFiles implements AutoCloseable {
         try (Stream<Path> files = Files.list(path)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
-                if (name.startsWith(IndexFileNames.SEGMENTS)) Files.move(file, path.resolve("ahead-of-log." + name));
+                if (name.startsWith(IndexFileNames.SEGMENTS)) {
+                    Files.move(file, path.resolve("ahead-of-log." + name));
+                }
             }
         }
         AtomicFile.syncDirectory(path);
@@ -227,18 +278,23 @@ final class CollectionFiles implements AutoCloseable {
     static void delete(Path path) {
         if (!Files.exists(path)) return;
         try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
+            for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot delete " + path + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot delete " + path + ": " + failure.getMessage(), failure);
         }
     }
 
-    private static IndexWriterConfig config(CollectionCodec codec, GraphMerges merges, SnapshotDeletionPolicy commits) {
+    private static IndexWriterConfig config(
+            CollectionCodec codec, GraphMerges merges, SnapshotDeletionPolicy commits) {
         var config = new IndexWriterConfig();
         config.setIndexDeletionPolicy(commits);
         config.setCodec(codec);
         config.setRAMBufferSizeMB(BUFFER_MIB);
-        config.setUseCompoundFile(false); // Building a compound file would copy most of the data again.
+        // Building a compound file would copy most of the data again.
+        config.setUseCompoundFile(false);
         merges.configure(config);
         config.setMaxFullFlushMergeWaitMillis(0);
         config.setCheckPendingFlushUpdate(false);

@@ -1,14 +1,19 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
+import io.lynse.engine.index.hnsw.GraphMerges;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexState;
-import java.util.concurrent.CompletableFuture;
+
 import org.apache.lucene.index.DirectoryReader;
 import org.jspecify.annotations.Nullable;
 
-/** The requested index of a collection and its build progress. Modified under the collection lock and readable without it. */
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The requested index of a collection and its build progress. Modified under the collection lock
+ * and readable without it.
+ */
 final class CollectionIndex {
 
     private final GraphMerges merges;
@@ -16,7 +21,9 @@ final class CollectionIndex {
     private volatile IndexState state;
     private volatile CompletableFuture<IndexState> built = new CompletableFuture<>();
 
-    /** @param reader a reader over the current segments */
+    /**
+     * @param reader a reader over the current segments
+     */
     CollectionIndex(GraphMerges merges, @Nullable HnswIndex requested, DirectoryReader reader) {
         this.merges = merges;
         this.requested = requested;
@@ -37,7 +44,10 @@ final class CollectionIndex {
         return merges.counts();
     }
 
-    /** Returns a future that completes with the index state when the requested index is ready or will never be. */
+    /**
+     * Returns a future that completes with the index state when the requested index is ready or
+     * will never be.
+     */
     CompletableFuture<IndexState> built() {
         return built.copy();
     }
@@ -45,7 +55,8 @@ final class CollectionIndex {
     void request(@Nullable HnswIndex index, DirectoryReader reader) {
         requested = index;
         merges.request(index == null ? null : index.graph());
-        if (built.isDone()) built = new CompletableFuture<>(); // Otherwise, callers that wait for the previous index now wait for this one.
+        // Otherwise, callers that wait for the previous index now wait for this one.
+        if (built.isDone()) built = new CompletableFuture<>();
         onReaderPublished(reader);
     }
 

@@ -5,7 +5,7 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.model.ElementType;
 import io.lynse.storage.dataset.ScrubRateLimiter;
-import java.io.IOException;
+
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.LeafReaderContext;
@@ -13,7 +13,13 @@ import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.store.ChecksumIndexInput;
 import org.apache.lucene.store.Directory;
 
-/** Verifies the flushed data of a collection at a limited rate: first each file against its footer checksum, then each row against its hash. The reader keeps its files open for the whole pass, including those that a merge replaces. */
+import java.io.IOException;
+
+/**
+ * Verifies the flushed data of a collection at a limited rate: first each file against its footer
+ * checksum, then each row against its hash. The reader keeps its files open for the whole pass,
+ * including those that a merge replaces.
+ */
 final class CollectionScrub {
 
     private static final int BYTES_PER_STEP = 1 << 20;
@@ -60,7 +66,11 @@ final class CollectionScrub {
     private boolean verifyRows(LuceneSegment segment, long rowBytes) throws IOException {
         PartRows rows = segment.rows();
         for (int row = 0; row < segment.size(); row++) {
-            if (row % ROWS_PER_STEP == 0 && !rateLimiter.acquire(Math.min(ROWS_PER_STEP, segment.size() - row) * rowBytes)) return false;
+            if (row % ROWS_PER_STEP == 0
+                    && !rateLimiter.acquire(
+                            Math.min(ROWS_PER_STEP, segment.size() - row) * rowBytes)) {
+                return false;
+            }
             if (segment.isStored(row)) rows.verifiedVector(row);
         }
         return true;

@@ -16,10 +16,7 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.disk.DiskFull;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.store.AlreadyClosedException;
@@ -27,7 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The mutable state of a collection: its rows, the published view and any failure. One lock guards all changes. The view and the failure are read without the lock. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * The mutable state of a collection: its rows, the published view and any failure. One lock guards
+ * all changes. The view and the failure are read without the lock.
+ */
 final class CollectionState implements FlushCycle.Owner {
 
     private static final Logger log = LoggerFactory.getLogger(CollectionState.class);
@@ -52,8 +57,16 @@ final class CollectionState implements FlushCycle.Owner {
     private volatile @Nullable CollectionUnavailableException failure;
 
     CollectionState(
-            CollectionId id, ElementType elementType, FlushScheduler flushScheduler, CollectionFiles files, CommitState commits, CollectionIndex index,
-            IndexScheduler indexScheduler, SegmentSet stored, Lsn applied, int dimension) {
+            CollectionId id,
+            ElementType elementType,
+            FlushScheduler flushScheduler,
+            CollectionFiles files,
+            CommitState commits,
+            CollectionIndex index,
+            IndexScheduler indexScheduler,
+            SegmentSet stored,
+            Lsn applied,
+            int dimension) {
         this.id = id;
         this.elementType = elementType;
         this.flushScheduler = flushScheduler;
@@ -68,7 +81,13 @@ final class CollectionState implements FlushCycle.Owner {
         view = new ReadView(published, files.initialCommit().counts(), applied, dimension);
         this.dimension = dimension;
         if (dimension > 0) {
-            table = new RowTable(dimension, elementType, flushScheduler.chunks(), published, view.counts());
+            table =
+                    new RowTable(
+                            dimension,
+                            elementType,
+                            flushScheduler.chunks(),
+                            published,
+                            view.counts());
             publish(applied);
         }
     }
@@ -113,7 +132,8 @@ final class CollectionState implements FlushCycle.Owner {
             CollectionUnavailableException cause = failure;
             if (cause != null) throw unavailable(cause);
             ReadView current = view;
-            if (current.retain()) return current; // Retaining fails if a newer view was published concurrently.
+            // Retaining fails if a newer view was published concurrently.
+            if (current.retain()) return current;
         }
     }
 
@@ -122,16 +142,26 @@ final class CollectionState implements FlushCycle.Owner {
         long bytes = RowTable.estimateBytes(batch, elementType);
         boolean exceedsBudget = bytes > flushScheduler.budget().bytesMax();
         flushScheduler.budget().awaitCapacity(bytes);
-        return apply(lsn, () -> {
-            if (batch.count() == 0) return batch.ids() == null ? Ids.NONE : batch.ids();
-            BatchRules.check(batch, elementType);
-            if (table == null) {
-                dimension = batch.vectors().dimension();
-                table = new RowTable(dimension, elementType, flushScheduler.chunks(), published, view.counts());
-                publish(); // Publish the new table's layers.
-            }
-            return exceedsBudget ? segmentWriter.writeThrough(flushAll(table), batch, clock) : table.write(batch, clock);
-        });
+        return apply(
+                lsn,
+                () -> {
+                    if (batch.count() == 0) return batch.ids() == null ? Ids.NONE : batch.ids();
+                    BatchRules.check(batch, elementType);
+                    if (table == null) {
+                        dimension = batch.vectors().dimension();
+                        table =
+                                new RowTable(
+                                        dimension,
+                                        elementType,
+                                        flushScheduler.chunks(),
+                                        published,
+                                        view.counts());
+                        publish(); // Publish the new table's layers.
+                    }
+                    return exceedsBudget
+                            ? segmentWriter.writeThrough(flushAll(table), batch, clock)
+                            : table.write(batch, clock);
+                });
     }
 
     interface Change<T> {
@@ -160,7 +190,8 @@ final class CollectionState implements FlushCycle.Owner {
             throw markFailed(cause);
         } catch (InternalError unreadable) {
             throw markFailed(new MappedReadFailure(unreadable));
-        } catch (Error cause) { // For example, out of memory. The entry may be partially applied, so no checkpoint may include these rows.
+        } catch (Error cause) { // For example, out of memory. The entry may be partially applied,
+            // so no checkpoint may include these rows.
             markFailed(cause);
             throw cause;
         } finally {
@@ -168,7 +199,10 @@ final class CollectionState implements FlushCycle.Owner {
         }
     }
 
-    /** See {@link Collection#scrub}. Holds neither the lock nor a view, because a view would keep the memtable in memory. */
+    /**
+     * See {@link Collection#scrub}. Holds neither the lock nor a view, because a view would keep
+     * the memtable in memory.
+     */
     boolean scrub(CollectionScrub scrub) {
         DirectoryReader reader;
         int rowDimension;
@@ -182,22 +216,30 @@ final class CollectionState implements FlushCycle.Owner {
         try {
             return scrub.run(reader, rowDimension, elementType);
         } catch (CorruptIndexException corruption) {
-            run(() -> {
-                throw corruption;
-            });
+            run(
+                    () -> {
+                        throw corruption;
+                    });
             return false;
         } catch (IOException | AlreadyClosedException unreadable) {
-            if (failure == null) log.atWarn().addKeyValue("collection", id).setCause(unreadable).log("scrub could not read all files; the next pass will retry");
+            if (failure == null) {
+                log.atWarn()
+                        .addKeyValue("collection", id)
+                        .setCause(unreadable)
+                        .log("scrub could not read all files; the next pass will retry");
+            }
             return false;
         } catch (InternalError unreadable) {
-            run(() -> {
-                throw new MappedReadFailure(unreadable);
-            });
+            run(
+                    () -> {
+                        throw new MappedReadFailure(unreadable);
+                    });
             return false;
         } catch (RuntimeException decodeFailure) { // Decoding corrupt data can throw any exception.
-            run(() -> {
-                throw decodeFailure;
-            });
+            run(
+                    () -> {
+                        throw decodeFailure;
+                    });
             return false;
         } finally {
             releaseReader(reader);
@@ -208,9 +250,10 @@ final class CollectionState implements FlushCycle.Owner {
         try {
             reader.decRef();
         } catch (IOException cause) {
-            run(() -> {
-                throw cause;
-            });
+            run(
+                    () -> {
+                        throw cause;
+                    });
         }
     }
 
@@ -261,13 +304,20 @@ final class CollectionState implements FlushCycle.Owner {
         try {
             if (closed) return;
             closed = true;
-            if (failure == null) failure = new CollectionUnavailableException("the collection is closed", new IllegalStateException("closed"));
+            if (failure == null) {
+                failure =
+                        new CollectionUnavailableException(
+                                "the collection is closed", new IllegalStateException("closed"));
+            }
             index.close();
             flushCycle.end();
             published.release();
             files.close();
         } catch (IOException cause) {
-            log.atWarn().addKeyValue("collection", id).setCause(cause).log("failed to close collection cleanly");
+            log.atWarn()
+                    .addKeyValue("collection", id)
+                    .setCause(cause)
+                    .log("failed to close collection cleanly");
         } finally {
             lock.unlock();
         }
@@ -305,7 +355,10 @@ final class CollectionState implements FlushCycle.Owner {
 
     @Override
     public void fail(Throwable cause) {
-        markFailed(cause instanceof InternalError unreadable ? new MappedReadFailure(unreadable) : cause);
+        markFailed(
+                cause instanceof InternalError unreadable
+                        ? new MappedReadFailure(unreadable)
+                        : cause);
     }
 
     /** Publishes the applied state with a single volatile write. */
@@ -315,7 +368,8 @@ final class CollectionState implements FlushCycle.Owner {
         view = new ReadView(now, counts(), lsn, dimension);
         published = now;
         if (now == before) return;
-        if (now.segments() != before.segments() && index.onReaderPublished(now.segments().reader())) {
+        if (now.segments() != before.segments()
+                && index.onReaderPublished(now.segments().reader())) {
             commits.rebuilt();
             indexScheduler.graphBuilt();
         }
@@ -332,16 +386,30 @@ final class CollectionState implements FlushCycle.Owner {
 
     private CollectionUnavailableException markFailed(Throwable cause) {
         if (cause instanceof CollectionUnavailableException known) return known;
-        var reason = new CollectionUnavailableException(
-                "collection " + id + " is unavailable on this node: cannot use its files in " + files.path() + ": " + cause.getMessage()
-                        + (DiskFull.isCauseOf(cause) ? "; it will be reopened when the disk has free space" : "; restart the node to reopen it"), cause);
+        var reason =
+                new CollectionUnavailableException(
+                        "collection "
+                                + id
+                                + " is unavailable on this node: cannot use its files in "
+                                + files.path()
+                                + ": "
+                                + cause.getMessage()
+                                + (DiskFull.isCauseOf(cause)
+                                        ? "; it will be reopened when the disk has free space"
+                                        : "; restart the node to reopen it"),
+                        cause);
         failure = reason;
         flushCycle.releaseBudget();
-        log.atError().addKeyValue("collection", id).addKeyValue("path", files.path()).setCause(cause).log("collection unavailable");
+        log.atError()
+                .addKeyValue("collection", id)
+                .addKeyValue("path", files.path())
+                .setCause(cause)
+                .log("collection unavailable");
         return reason;
     }
 
     private static LynseException unavailable(CollectionUnavailableException cause) {
-        return new LynseException(new LynseError.Unavailable(String.valueOf(cause.getMessage()), RETRY_AFTER), cause);
+        return new LynseException(
+                new LynseError.Unavailable(String.valueOf(cause.getMessage()), RETRY_AFTER), cause);
     }
 }

@@ -3,12 +3,17 @@ package io.lynse.engine.collection;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CommitPin;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicReference;
+
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
-/** Commits a collection in two phases while reads and writes continue. Most of the I/O happens outside the collection lock. {@link CommitState} holds the state that the lock guards. */
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Commits a collection in two phases while reads and writes continue. Most of the I/O happens
+ * outside the collection lock. {@link CommitState} holds the state that the lock guards.
+ */
 final class CommitCycle {
 
     private final CollectionState state;
@@ -24,11 +29,14 @@ final class CommitCycle {
     /** See {@link Collection#prepareCommit}. */
     void prepare(Lsn upTo) {
         syncAhead();
-        state.run(() -> {
-            if (!commits.needsCommit(state.applied())) return;
-            state.flushAll();
-            commits.prepare(upTo.compareTo(state.applied()) > 0 ? upTo : state.applied(), state.counts());
-        });
+        state.run(
+                () -> {
+                    if (!commits.needsCommit(state.applied())) return;
+                    state.flushAll();
+                    commits.prepare(
+                            upTo.compareTo(state.applied()) > 0 ? upTo : state.applied(),
+                            state.counts());
+                });
     }
 
     void finish() {
@@ -38,16 +46,24 @@ final class CommitCycle {
     /** See {@link Collection#pinCommit}. */
     @Nullable CommitPin pin() {
         var pinned = new AtomicReference<@Nullable CommitPin>();
-        state.run(() -> {
-            IndexCommit last = commits.pin();
-            if (last != null) pinned.set(new CommitPin(last.getGeneration(), prefix -> files.list(last, prefix), () -> state.run(() -> files.unpin(last))));
-        });
+        state.run(
+                () -> {
+                    IndexCommit last = commits.pin();
+                    if (last != null) {
+                        pinned.set(
+                                new CommitPin(
+                                        last.getGeneration(),
+                                        prefix -> files.list(last, prefix),
+                                        () -> state.run(() -> files.unpin(last))));
+                    }
+                });
         return pinned.get();
     }
 
     /** See {@link Collection#flushedUpTo}. */
     Lsn flushedUpTo(Lsn upTo) {
-        return state.withLock(() -> commits.covered(state.failure() == null ? upTo : Lsn.NONE, state.applied()));
+        return state.withLock(
+                () -> commits.covered(state.failure() == null ? upTo : Lsn.NONE, state.applied()));
     }
 
     /** Returns the LSN of the last durable commit, or {@link Lsn#NONE} if there is none. */
@@ -55,18 +71,25 @@ final class CommitCycle {
         return state.withLock(commits::committedLsn);
     }
 
-    /** Flushes and fsyncs outside the lock, so that writes do not wait for most of the commit's I/O. */
+    /**
+     * Flushes and fsyncs outside the lock, so that writes do not wait for most of the commit's I/O.
+     */
     private void syncAhead() {
-        if (state.failure() != null || !state.withLock(() -> commits.needsCommit(state.applied()))) return;
+        if (state.failure() != null
+                || !state.withLock(() -> commits.needsCommit(state.applied()))) {
+            return;
+        }
         state.flushCycle().run();
         ReadView written = state.latest();
-        if (state.failure() != null || !written.retain()) return; // The collection failed, was closed or flushed again. The commit syncs the files itself.
+        // The collection failed, was closed or flushed again. The commit syncs the files itself.
+        if (state.failure() != null || !written.retain()) return;
         try (written) {
             files.sync(written.reader());
         } catch (IOException | RuntimeException cause) {
-            state.run(() -> {
-                throw cause; // Ignored if the collection was closed concurrently.
-            });
+            state.run(
+                    () -> {
+                        throw cause; // Ignored if the collection was closed concurrently.
+                    });
         }
     }
 }

@@ -2,9 +2,11 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata stored in the user data of a Lucene commit.
@@ -34,7 +36,9 @@ record CommitData(Lsn flushedLsn, RowCounts counts) {
                 LARGEST_STAMP, Long.toString(counts.largestStamp()));
     }
 
-    /** @throws IllegalArgumentException if a value is missing or impossible */
+    /**
+     * @throws IllegalArgumentException if a value is missing or impossible
+     */
     static CommitData of(Iterable<Map.Entry<String, String>> userData) {
         var values = new HashMap<String, String>();
         userData.forEach(entry -> values.put(entry.getKey(), entry.getValue()));
@@ -50,7 +54,9 @@ record CommitData(Lsn flushedLsn, RowCounts counts) {
     }
 
     private static long parseNumber(@Nullable String value) {
-        if (value == null) throw new IllegalArgumentException("the commit was not written by Lynse");
+        if (value == null) {
+            throw new IllegalArgumentException("the commit was not written by Lynse");
+        }
         return Long.parseLong(value);
     }
 }

@@ -2,13 +2,18 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.row.RowCounts;
 import io.lynse.model.cluster.Lsn;
-import java.io.IOException;
-import java.util.Collections;
-import java.util.List;
+
 import org.apache.lucene.index.IndexCommit;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the last durable commit of a collection and any two-phase commit in progress. Guarded by the collection lock. */
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Tracks the last durable commit of a collection and any two-phase commit in progress. Guarded by
+ * the collection lock.
+ */
 final class CommitState {
 
     private final CollectionFiles files;
@@ -18,7 +23,9 @@ final class CommitState {
     private @Nullable Lsn prepared;
     private boolean rebuilt;
 
-    /** @param applied the collection's applied LSN when it was opened */
+    /**
+     * @param applied the collection's applied LSN when it was opened
+     */
     CommitState(CollectionFiles files, Lsn applied) {
         this.files = files;
         this.hasCommit = files.initialCommit() != CommitData.NONE;
@@ -26,12 +33,18 @@ final class CommitState {
         this.covered = applied;
     }
 
-    /** Returns whether there are changes to commit. Returns false while a prepared commit is unfinished. */
+    /**
+     * Returns whether there are changes to commit. Returns false while a prepared commit is
+     * unfinished.
+     */
     boolean needsCommit(Lsn applied) {
         return prepared == null && (!hasCommit || rebuilt || applied.compareTo(committed) > 0);
     }
 
-    /** Records that a graph was built. The new files are worth committing even though the rows are unchanged. */
+    /**
+     * Records that a graph was built. The new files are worth committing even though the rows are
+     * unchanged.
+     */
     void rebuilt() {
         rebuilt = true;
     }
@@ -62,7 +75,9 @@ final class CommitState {
     }
 
     /**
-     * Returns the LSN up to which the committed files are complete. It can exceed the commit's LSN if no later entry affected this collection. The result never decreases, because the log may have been trimmed up to an earlier result.
+     * Returns the LSN up to which the committed files are complete. It can exceed the commit's LSN
+     * if no later entry affected this collection. The result never decreases, because the log may
+     * have been trimmed up to an earlier result.
      *
      * @param upTo an LSN up to which every entry has been applied, or {@link Lsn#NONE} if unknown
      * @param applied the last entry that affected this collection

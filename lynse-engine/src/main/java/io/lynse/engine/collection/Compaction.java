@@ -4,12 +4,17 @@ import io.lynse.engine.memtable.LuceneSegment;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowDocument;
-import java.io.IOException;
-import java.util.ArrayList;
+
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.Term;
 
-/** Removes tombstoned rows. Later views do not contain them, and Lucene reclaims their space when it merges the segments. */
+import java.io.IOException;
+import java.util.ArrayList;
+
+/**
+ * Removes tombstoned rows. Later views do not contain them, and Lucene reclaims their space when it
+ * merges the segments.
+ */
 final class Compaction {
 
     private static final int DELETE_BATCH_SIZE = 10_000;

@@ -4,16 +4,22 @@ import io.lynse.engine.memtable.LuceneSegment;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
+
 import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.store.Directory;
 
-/** Verifies the data files of a commit. Each file ends with a checksum of its contents, which Lucene itself verifies only when it merges. {@link CheckedDirectory} verifies the small metadata files whenever they are read. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Verifies the data files of a commit. Each file ends with a checksum of its contents, which Lucene
+ * itself verifies only when it merges. {@link CheckedDirectory} verifies the small metadata files
+ * whenever they are read.
+ */
 final class FileChecksumVerifier {
 
     private static final int ROWS_PER_CANCEL_CHECK = 1024;
@@ -22,9 +28,12 @@ final class FileChecksumVerifier {
 
     /** Returns the total size of the files in the reader's commit. */
     static long bytes(Directory directory, DirectoryReader reader) throws IOException {
-        if (reader.leaves().isEmpty()) return 0; // The reader may refer to a commit that does not exist yet.
+        // The reader may refer to a commit that does not exist yet.
+        if (reader.leaves().isEmpty()) return 0;
         long bytes = 0;
-        for (String name : reader.getIndexCommit().getFileNames()) bytes += directory.fileLength(name);
+        for (String name : reader.getIndexCommit().getFileNames()) {
+            bytes += directory.fileLength(name);
+        }
         return bytes;
     }
 
@@ -66,8 +75,15 @@ final class FileChecksumVerifier {
         long tombstones = stored.segments().stream().mapToLong(LuceneSegment::tombstoneCount).sum();
         if (stored.reader().numDocs() != counts.rows() || tombstones != counts.tombstones()) {
             throw new CorruptIndexException(
-                    "the files contain " + stored.reader().numDocs() + " rows and " + tombstones + " tombstones, but the commit records "
-                            + counts.rows() + " and " + counts.tombstones(), path.toString());
+                    "the files contain "
+                            + stored.reader().numDocs()
+                            + " rows and "
+                            + tombstones
+                            + " tombstones, but the commit records "
+                            + counts.rows()
+                            + " and "
+                            + counts.tombstones(),
+                    path.toString());
         }
     }
 }

@@ -5,24 +5,30 @@ import io.lynse.engine.flush.FlushPhase;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.MemtableBudget;
 import io.lynse.engine.memtable.IdBloomFilter;
-import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.Memtable;
+import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.SegmentSet;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Flushes the memtable of one collection to Lucene. A flush has five steps:
+ *
  * <ol>
- * <li>Freeze the active memtable and replace it with an empty one.
- * <li>Write the frozen rows to Lucene.
- * <li>Open the new segments.
- * <li>Find the documents in them that the active memtable has overridden since step 1.
- * <li>Publish a view with the new segments and without the frozen memtable.
+ *   <li>Freeze the active memtable and replace it with an empty one.
+ *   <li>Write the frozen rows to Lucene.
+ *   <li>Open the new segments.
+ *   <li>Find the documents in them that the active memtable has overridden since step 1.
+ *   <li>Publish a view with the new segments and without the frozen memtable.
  * </ol>
- * Only the first step, the last step and the end of step 4 hold the collection lock. The rest runs concurrently with reads and writes. A flush runs on a background thread, or on the thread of a caller that needs it done. At most one flush runs at a time.
+ *
+ * Only the first step, the last step and the end of step 4 hold the collection lock. The rest runs
+ * concurrently with reads and writes. A flush runs on a background thread, or on the thread of a
+ * caller that needs it done. At most one flush runs at a time.
  */
 final class FlushCycle implements MemtableBudget.Holder {
 
@@ -39,7 +45,9 @@ final class FlushCycle implements MemtableBudget.Holder {
         void fail(Throwable cause);
     }
 
-    /** The maximum number of slots left to resolve under the lock. Each lookup takes microseconds. */
+    /**
+     * The maximum number of slots left to resolve under the lock. Each lookup takes microseconds.
+     */
     private static final int MAX_SLOTS_UNDER_LOCK = 64;
 
     private final Owner owner;
@@ -54,7 +62,11 @@ final class FlushCycle implements MemtableBudget.Holder {
     private boolean timerScheduled;
     private boolean hasGraph;
 
-    FlushCycle(Owner owner, ReentrantLock lock, SegmentWriter segmentWriter, FlushScheduler scheduler) {
+    FlushCycle(
+            Owner owner,
+            ReentrantLock lock,
+            SegmentWriter segmentWriter,
+            FlushScheduler scheduler) {
         this.owner = owner;
         this.lock = lock;
         this.changed = lock.newCondition();
@@ -76,7 +88,9 @@ final class FlushCycle implements MemtableBudget.Holder {
         if (flushing) return;
         if (rows.needsFilter()) schedule(false);
         if (active.size() == 0) return;
-        if (scheduler.thresholds().isFlushDue(active.size(), active.bytes(), active.scanned(), hasGraph)) {
+        if (scheduler
+                .thresholds()
+                .isFlushDue(active.size(), active.bytes(), active.scanned(), hasGraph)) {
             schedule(true);
         } else if (!timerScheduled) {
             timerScheduled = true;
@@ -90,22 +104,33 @@ final class FlushCycle implements MemtableBudget.Holder {
         try {
             RowTable rows = owner.rows();
             if (!owner.isOpen() || rows == null || rows.active().size() == 0) return;
-            if (flushing) flushAgain = true;
-            else schedule(true);
+            if (flushing) {
+                flushAgain = true;
+            } else {
+                schedule(true);
+            }
         } finally {
             lock.unlock();
         }
     }
 
-    /** Applies backpressure: blocks while the active memtable is far above the flush thresholds. Called under the lock before each entry is applied. */
+    /**
+     * Applies backpressure: blocks while the active memtable is far above the flush thresholds.
+     * Called under the lock before each entry is applied.
+     */
     void awaitCapacity() {
-        for (RowTable rows = owner.rows(); rows != null && owner.isOpen() && isFull(rows.active()); rows = owner.rows()) {
+        for (RowTable rows = owner.rows();
+                rows != null && owner.isOpen() && isFull(rows.active());
+                rows = owner.rows()) {
             if (!flushing) schedule(true);
             await();
         }
     }
 
-    /** Waits for any running flush, then flushes the remaining rows. If the caller holds the lock, no other writer sees an intermediate state. Otherwise, writes continue concurrently. */
+    /**
+     * Waits for any running flush, then flushes the remaining rows. If the caller holds the lock,
+     * no other writer sees an intermediate state. Otherwise, writes continue concurrently.
+     */
     void run() {
         run(FlushObserver.NONE, true);
     }
@@ -115,7 +140,10 @@ final class FlushCycle implements MemtableBudget.Holder {
         run(FlushObserver.NONE, false);
     }
 
-    /** Releases the memory budget and wakes waiting writers after the collection has failed or started closing. Requires the lock. */
+    /**
+     * Releases the memory budget and wakes waiting writers after the collection has failed or
+     * started closing. Requires the lock.
+     */
     void releaseBudget() {
         scheduler.budget().report(this, 0);
         changed.signalAll();
@@ -209,7 +237,11 @@ final class FlushCycle implements MemtableBudget.Holder {
 
     private OverlayResolver resolveOverlay(RowTable rows, SegmentSet opened) throws IOException {
         var resolver = new OverlayResolver(opened);
-        for (MemtableSnapshot active = snapshotActive(rows); resolver.remaining(active) > MAX_SLOTS_UNDER_LOCK; active = snapshotActive(rows)) resolver.resolve(active);
+        for (MemtableSnapshot active = snapshotActive(rows);
+                resolver.remaining(active) > MAX_SLOTS_UNDER_LOCK;
+                active = snapshotActive(rows)) {
+            resolver.resolve(active);
+        }
         return resolver;
     }
 
@@ -222,7 +254,9 @@ final class FlushCycle implements MemtableBudget.Holder {
         }
     }
 
-    private boolean swap(RowTable rows, SegmentSet opened, OverlayResolver resolver, @Nullable IdBloomFilter ids) throws IOException {
+    private boolean swap(
+            RowTable rows, SegmentSet opened, OverlayResolver resolver, @Nullable IdBloomFilter ids)
+            throws IOException {
         lock.lock();
         try {
             if (!owner.isOpen()) return false;

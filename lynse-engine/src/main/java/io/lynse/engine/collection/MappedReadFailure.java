@@ -2,7 +2,10 @@ package io.lynse.engine.collection;
 
 import java.io.IOException;
 
-/** An I/O error while reading a memory-mapped file. The JVM reports it as an {@link InternalError}, and this wrapper lets callers handle it like any other I/O error. */
+/**
+ * An I/O error while reading a memory-mapped file. The JVM reports it as an {@link InternalError},
+ * and this wrapper lets callers handle it like any other I/O error.
+ */
 final class MappedReadFailure extends IOException {
 
     MappedReadFailure(InternalError cause) {

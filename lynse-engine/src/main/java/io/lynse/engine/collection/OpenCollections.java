@@ -16,6 +16,11 @@ import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.disk.DiskFull;
 import io.lynse.storage.resource.TaskGroup;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +33,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The collections of this node, by id. Each has a directory named after its id, so client input never becomes a path. A collection that cannot be opened is recorded with its error and does not affect the others. Collections are added and removed on the apply thread, and any thread may look them up. */
+/**
+ * The collections of this node, by id. Each has a directory named after its id, so client input
+ * never becomes a path. A collection that cannot be opened is recorded with its error and does not
+ * affect the others. Collections are added and removed on the apply thread, and any thread may look
+ * them up.
+ */
 public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(OpenCollections.class);
@@ -48,11 +55,16 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private final long verifyOnOpenBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
     private final Map<CollectionId, FailedCollection> broken = new ConcurrentHashMap<>();
-    private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>(); // Reopened collections that have not replayed the log yet.
+    // Reopened collections that have not replayed the log yet.
+    private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
-    public OpenCollections(Path root, FlushScheduler flushScheduler, IndexScheduler indexScheduler, long verifyOnOpenBytes) {
+    public OpenCollections(
+            Path root,
+            FlushScheduler flushScheduler,
+            IndexScheduler indexScheduler,
+            long verifyOnOpenBytes) {
         this.root = root;
         this.verifyOnOpenBytes = verifyOnOpenBytes;
         this.flushScheduler = flushScheduler;
@@ -63,33 +75,54 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return root.resolve(id.toString());
     }
 
-    /** @param flushedLsn the LSN up to which the files contain all entries. If it is {@link Lsn#NONE}, the files need not exist. */
+    /**
+     * @param flushedLsn the LSN up to which the files contain all entries. If it is {@link
+     *     Lsn#NONE}, the files need not exist.
+     */
     public void open(CollectionRecord record, Lsn flushedLsn) {
         CollectionId id = record.info().id();
         try {
-            open.put(id, Collection.open(
-                    directory(id), id, record.info().dimension(), record.info().elementType(), record.created(), flushedLsn, flushScheduler,
-                    HnswIndex.of(record.info().indexMode(), record.indexParameters()), indexScheduler, verifyOnOpenBytes));
+            open.put(
+                    id,
+                    Collection.open(
+                            directory(id),
+                            id,
+                            record.info().dimension(),
+                            record.info().elementType(),
+                            record.created(),
+                            flushedLsn,
+                            flushScheduler,
+                            HnswIndex.of(record.info().indexMode(), record.indexParameters()),
+                            indexScheduler,
+                            verifyOnOpenBytes));
         } catch (CollectionUnavailableException cause) {
             markUnavailable(id, flushedLsn, cause);
         }
     }
 
     @Override
-    public void markUnavailable(CollectionId id, Lsn flushedLsn, CollectionUnavailableException why) {
-        broken.put(id, new FailedCollection(why, flushedLsn)); // Record this first, so that a concurrent lookup does not report NotFound.
+    public void markUnavailable(
+            CollectionId id, Lsn flushedLsn, CollectionUnavailableException why) {
+        // Record this first, so that a concurrent lookup does not report NotFound.
+        broken.put(id, new FailedCollection(why, flushedLsn));
         Collection previous = open.remove(id);
         if (previous != null) previous.close();
-        log.atError().addKeyValue("collection", id).addKeyValue("path", directory(id)).setCause(why).log("collection unavailable");
+        log.atError()
+                .addKeyValue("collection", id)
+                .addKeyValue("path", directory(id))
+                .setCause(why)
+                .log("collection unavailable");
     }
 
     /** Returns whether any collection is unavailable because the disk was full. */
     public boolean anyFailedOnFullDisk() {
-        return open.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.failure())) || broken.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
+        return open.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.failure()))
+                || broken.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
     }
 
     /**
-     * Opens those collections again, as a restart would: what their files lack must then be applied again.
+     * Opens those collections again, as a restart would: what their files lack must then be applied
+     * again.
      *
      * @param applied the last applied entry
      * @return the last entry that each of them holds
@@ -100,23 +133,50 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             CollectionId id = record.info().id();
             Collection previous = open.get(id);
             FailedCollection unavailable = broken.get(id);
-            if (!DiskFull.isCauseOf(previous != null ? previous.failure() : unavailable != null ? unavailable.cause : null)) continue;
+            if (!DiskFull.isCauseOf(
+                    previous != null
+                            ? previous.failure()
+                            : unavailable != null ? unavailable.cause : null)) {
+                continue;
+            }
             Lsn flushedLsn = flushedLsn(id, applied);
             if (previous != null) previous.close();
             awaitingReplay.put(id, flushedLsn);
             open(record, flushedLsn);
             if (open.containsKey(id)) broken.remove(id);
-            lowest = Collections.min(List.of(lowest, new StoredCollection(id, record.created()).covered(appliedLsn(id))));
-            log.atInfo().addKeyValue("collection", id).addKeyValue("folded_lsn", flushedLsn).log("reopened collection after disk space was freed");
+            lowest =
+                    Collections.min(
+                            List.of(
+                                    lowest,
+                                    new StoredCollection(id, record.created())
+                                            .covered(appliedLsn(id))));
+            log.atInfo()
+                    .addKeyValue("collection", id)
+                    .addKeyValue("folded_lsn", flushedLsn)
+                    .log("reopened collection after disk space was freed");
         }
         return lowest;
     }
 
-    /** Makes the reopened collections unavailable because log replay failed. Their state is incomplete, so it must not be read or committed. */
+    /**
+     * Makes the reopened collections unavailable because log replay failed. Their state is
+     * incomplete, so it must not be read or committed.
+     */
     public void onReplayFailed(Throwable cause) {
-        awaitingReplay.forEach((id, flushedLsn) -> {
-            if (open.containsKey(id)) markUnavailable(id, flushedLsn, new CollectionUnavailableException("its files end at LSN " + flushedLsn + " and the later log entries cannot be read: " + cause.getMessage(), cause));
-        });
+        awaitingReplay.forEach(
+                (id, flushedLsn) -> {
+                    if (open.containsKey(id)) {
+                        markUnavailable(
+                                id,
+                                flushedLsn,
+                                new CollectionUnavailableException(
+                                        "its files end at LSN "
+                                                + flushedLsn
+                                                + " and the later log entries cannot be read: "
+                                                + cause.getMessage(),
+                                        cause));
+                    }
+                });
         awaitingReplay.clear();
     }
 
@@ -133,7 +193,10 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public Collection getForRead(CollectionId id) {
         Collection found = get(id); // Look it up first, because it may be reopened concurrently.
         if (awaitingReplay.containsKey(id)) {
-            throw new LynseException(new LynseError.Unavailable("collection " + id + " is being reopened after the disk was full", RETRY_AFTER));
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "collection " + id + " is being reopened after the disk was full",
+                            RETRY_AFTER));
         }
         return found;
     }
@@ -141,10 +204,15 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     /** Requests the index that the collection's catalog record specifies. */
     public void requestIndex(CollectionRecord record) {
         Collection found = open.get(record.info().id());
-        if (found != null) found.requestIndex(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
+        if (found != null) {
+            found.requestIndex(HnswIndex.of(record.info().indexMode(), record.indexParameters()));
+        }
     }
 
-    /** Closes a dropped collection. Its folder goes when {@link #deleteDroppedFolders} is told that the catalog on disk knows of it. */
+    /**
+     * Closes a dropped collection. Its folder goes when {@link #deleteDroppedFolders} is told that
+     * the catalog on disk knows of it.
+     */
     public void drop(CollectionRecord record, Lsn lsn) {
         CollectionId id = record.info().id();
         Collection previous = open.remove(id);
@@ -156,7 +224,12 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     @Override
     public void deleteDroppedFolders(Lsn persisted, List<Lsn> held) {
         for (Dropped candidate : List.copyOf(dropped)) {
-            boolean isRetained = held.stream().anyMatch(lsn -> candidate.created.compareTo(lsn) <= 0 && lsn.compareTo(candidate.lsn) < 0);
+            boolean isRetained =
+                    held.stream()
+                            .anyMatch(
+                                    lsn ->
+                                            candidate.created.compareTo(lsn) <= 0
+                                                    && lsn.compareTo(candidate.lsn) < 0);
             if (isRetained || candidate.lsn.compareTo(persisted) > 0) continue;
             delete(candidate.directory);
             dropped.remove(candidate);
@@ -168,28 +241,49 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return !dropped.isEmpty();
     }
 
-    /** Deletes the directories of collections that are not in the catalog on disk. A crash can leave them behind after a drop or a create. */
+    /**
+     * Deletes the directories of collections that are not in the catalog on disk. A crash can leave
+     * them behind after a drop or a create.
+     */
     public void deleteOrphans(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
-        Set<String> known = persisted.records().stream().map(record -> record.info().id().toString()).collect(Collectors.toSet());
+        Set<String> known =
+                persisted.records().stream()
+                        .map(record -> record.info().id().toString())
+                        .collect(Collectors.toSet());
         try (Stream<Path> directories = Files.list(root)) {
-            directories.filter(directory -> !known.contains(directory.getFileName().toString())).forEach(OpenCollections::delete);
+            directories
+                    .filter(directory -> !known.contains(directory.getFileName().toString()))
+                    .forEach(OpenCollections::delete);
         } catch (IOException failure) {
             throw new StorageOpenException("cannot list " + root + ": " + failure, failure);
         }
     }
 
-    /** @throws LynseException NotFound, or Unavailable with the reason */
+    /**
+     * @throws LynseException NotFound, or Unavailable with the reason
+     */
     public Collection get(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found;
         FailedCollection unavailable = broken.get(id);
-        if (unavailable == null && closed) throw new LynseException(new LynseError.Unavailable("the node is stopping, or its data is being replaced", RETRY_AFTER));
-        if (unavailable == null) throw new LynseException(new LynseError.NotFound("collection", id.toString()));
-        throw new LynseException(new LynseError.Unavailable(reason(id, unavailable), RETRY_AFTER), unavailable.cause);
+        if (unavailable == null && closed) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the node is stopping, or its data is being replaced", RETRY_AFTER));
+        }
+        if (unavailable == null) {
+            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        }
+        throw new LynseException(
+                new LynseError.Unavailable(reason(id, unavailable), RETRY_AFTER),
+                unavailable.cause);
     }
 
-    /** Returns an open collection, even if it has failed. Returns null if it was never opened, was marked unavailable or was dropped. */
+    /**
+     * Returns an open collection, even if it has failed. Returns null if it was never opened, was
+     * marked unavailable or was dropped.
+     */
     @Nullable Collection find(CollectionId id) {
         return open.get(id);
     }
@@ -202,23 +296,37 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return why == null ? null : reason(id, why);
     }
 
-    /** As {@link #unavailableReason}, but not of a collection whose files are sound: it waits for room on the disk, or for a start with enough memory. */
+    /**
+     * As {@link #unavailableReason}, but not of a collection whose files are sound: it waits for
+     * room on the disk, or for a start with enough memory.
+     */
     public @Nullable String corruptionReason(CollectionId id) {
         Collection found = open.get(id);
         FailedCollection unavailable = broken.get(id);
-        CollectionUnavailableException cause = found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
+        CollectionUnavailableException cause =
+                found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
         return DiskFull.isCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
     }
 
-    /** Returns the reason for a collection that is unavailable until the process restarts, or null if there is none. */
+    /**
+     * Returns the reason for a collection that is unavailable until the process restarts, or null
+     * if there is none.
+     */
     public @Nullable String restartRequiredReason() {
         for (Collection each : open.values()) {
             if (isJvmError(each.failure())) return unavailableReason(each.id());
         }
-        return broken.entrySet().stream().filter(each -> isJvmError(each.getValue().cause)).findFirst().map(each -> reason(each.getKey(), each.getValue())).orElse(null);
+        return broken.entrySet().stream()
+                .filter(each -> isJvmError(each.getValue().cause))
+                .findFirst()
+                .map(each -> reason(each.getKey(), each.getValue()))
+                .orElse(null);
     }
 
-    /** Returns whether the cause is a JVM error such as out of memory, which leaves the files intact. */
+    /**
+     * Returns whether the cause is a JVM error such as out of memory, which leaves the files
+     * intact.
+     */
     private static boolean isJvmError(@Nullable CollectionUnavailableException cause) {
         return cause != null && cause.getCause() instanceof Error;
     }
@@ -270,12 +378,16 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     @Override
-    public @Nullable Lsn pinCommit(CollectionId id, Lsn applied, Map<CollectionId, CommitPin> pins) {
+    public @Nullable Lsn pinCommit(
+            CollectionId id, Lsn applied, Map<CollectionId, CommitPin> pins) {
         Collection collection = find(id);
-        if (collection == null) return unavailableReason(id) == null ? null : flushedLsn(id, applied);
+        if (collection == null) {
+            return unavailableReason(id) == null ? null : flushedLsn(id, applied);
+        }
         CommitPin pin = collection.pinCommit();
-        if (pin != null) pins.put(id, pin);
-        else if (find(id) == null) return null;
+        if (pin != null) {
+            pins.put(id, pin);
+        } else if (find(id) == null) return null;
         return collection.flushedUpTo(applied);
     }
 
@@ -288,18 +400,31 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     private static String reason(CollectionId id, FailedCollection broken) {
-        String remedy = DiskFull.isCauseOf(broken.cause)
-                ? "; it will be reopened when the disk has free space"
-                : isJvmError(broken.cause) ? "; restart the node to reopen it"
-                : "; its files were left unchanged and other collections are still served; restore the node's data directory from a backup, or drop the collection";
-        return "collection " + id + " is unavailable on this node: " + broken.cause.getMessage() + remedy;
+        String remedy =
+                DiskFull.isCauseOf(broken.cause)
+                        ? "; it will be reopened when the disk has free space"
+                        : isJvmError(broken.cause)
+                                ? "; restart the node to reopen it"
+                                : "; its files were left unchanged and other collections are still"
+                                      + " served; restore the node's data directory from a backup,"
+                                      + " or drop the collection";
+        return "collection "
+                + id
+                + " is unavailable on this node: "
+                + broken.cause.getMessage()
+                + remedy;
     }
 
     private static void delete(Path directory) {
         try {
             Collection.delete(directory);
         } catch (RuntimeException failure) {
-            log.atWarn().addKeyValue("path", directory).setCause(failure).log("failed to delete the directory of a dropped collection; the next startup will retry");
+            log.atWarn()
+                    .addKeyValue("path", directory)
+                    .setCause(failure)
+                    .log(
+                            "failed to delete the directory of a dropped collection; the next"
+                                    + " startup will retry");
         }
     }
 }

@@ -1,13 +1,18 @@
 package io.lynse.engine.collection;
 
-import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.memtable.RowLookup;
 import io.lynse.engine.memtable.SegmentSet;
-import java.io.IOException;
+
 import org.apache.lucene.index.CorruptIndexException;
 
-/** Builds the overlay for new segments by locating the documents that the active memtable overrides. Not thread-safe. */
+import java.io.IOException;
+
+/**
+ * Builds the overlay for new segments by locating the documents that the active memtable overrides.
+ * Not thread-safe.
+ */
 final class OverlayResolver {
 
     private final SegmentSet segments;
@@ -35,7 +40,9 @@ final class OverlayResolver {
         for (; nextSlot < active.slots(); nextSlot++) {
             if (!active.existsBelow(nextSlot)) continue;
             if (!lookup.find(active.key(nextSlot))) {
-                throw new CorruptIndexException("flushed row is missing from the segments: " + active.key(nextSlot), segments.reader().toString());
+                throw new CorruptIndexException(
+                        "flushed row is missing from the segments: " + active.key(nextSlot),
+                        segments.reader().toString());
             }
             overlay.overrideDoc(lookup.segment(), lookup.doc(), nextSlot);
         }

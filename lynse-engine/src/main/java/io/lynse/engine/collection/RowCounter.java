@@ -38,8 +38,11 @@ final class RowCounter {
     void recordInsert(Ids ids, int row) {
         rows++;
         rowsEver++;
-        if (ids instanceof Ids.Mixed && ids.get(row) instanceof RowId.TextId) holdsTextIds = true;
-        else largestIntId = Math.max(largestIntId, ids.intAt(row));
+        if (ids instanceof Ids.Mixed && ids.get(row) instanceof RowId.TextId) {
+            holdsTextIds = true;
+        } else {
+            largestIntId = Math.max(largestIntId, ids.intAt(row));
+        }
     }
 
     void recordStamp(long clock) {

@@ -4,9 +4,9 @@ import io.lynse.engine.memtable.ChunkPool;
 import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.Layers;
-import io.lynse.engine.memtable.Overlay;
-import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.Memtable;
+import io.lynse.engine.memtable.MemtableSnapshot;
+import io.lynse.engine.memtable.Overlay;
 import io.lynse.engine.memtable.RowLookup;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
@@ -19,20 +19,30 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.Fields;
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
+
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+
 /**
- * The applied rows of a collection, in layers: the active memtable, an optional frozen memtable, and the Lucene segments. Write conditions are evaluated here from applied state only, and a batch is rejected before any of its rows is written. Guarded by the collection lock.
+ * The applied rows of a collection, in layers: the active memtable, an optional frozen memtable,
+ * and the Lucene segments. Write conditions are evaluated here from applied state only, and a batch
+ * is rejected before any of its rows is written. Guarded by the collection lock.
  *
- * <p>An id lookup checks the layers from newest to oldest. The last step is a term lookup in every segment, at about a microsecond each. That step is skipped for an integer id above the largest one ever stored, and for most other new ids through an {@link IdBloomFilter}. After a restart, the filter is built in the background when a lookup first needs it.
+ * <p>An id lookup checks the layers from newest to oldest. The last step is a term lookup in every
+ * segment, at about a microsecond each. That step is skipped for an integer id above the largest
+ * one ever stored, and for most other new ids through an {@link IdBloomFilter}. After a restart,
+ * the filter is built in the background when a lookup first needs it.
  */
 final class RowTable {
 
-    /** The version of a row in a lower layer, which a write to the active memtable would override. */
-    private record LowerVersion(boolean tombstoned, long clock, int place, int frozenSlot, int segment, int doc) {}
+    /**
+     * The version of a row in a lower layer, which a write to the active memtable would override.
+     */
+    private record LowerVersion(
+            boolean tombstoned, long clock, int place, int frozenSlot, int segment, int doc) {}
 
     private final int dimension;
     private final ElementType elementType;
@@ -41,7 +51,8 @@ final class RowTable {
     private Layers layers;
     private Memtable active;
     private @Nullable RowLookup lookup;
-    private volatile @Nullable IdBloomFilter filter; // Also read by the flush thread, which is the only thread that builds a new filter.
+    // Also read by the flush thread, which is the only thread that builds a new filter.
+    private volatile @Nullable IdBloomFilter filter;
     private volatile boolean filterNeeded;
 
     private final RowCounter counter;
@@ -50,7 +61,12 @@ final class RowTable {
      * @param stored the layers without any memtable
      * @param counts the counts of the stored rows
      */
-    RowTable(int dimension, ElementType elementType, ChunkPool chunks, Layers stored, RowCounts counts) {
+    RowTable(
+            int dimension,
+            ElementType elementType,
+            ChunkPool chunks,
+            Layers stored,
+            RowCounts counts) {
         this.dimension = dimension;
         this.elementType = elementType;
         this.chunks = chunks;
@@ -72,7 +88,10 @@ final class RowTable {
         return counter.counts();
     }
 
-    /** Returns the current layers. After each change, the caller must publish them and release the previous ones. */
+    /**
+     * Returns the current layers. After each change, the caller must publish them and release the
+     * previous ones.
+     */
     Layers layers() {
         return layers;
     }
@@ -88,7 +107,8 @@ final class RowTable {
     /** Returns the approximate size of all unflushed rows. */
     long memtableBytes() {
         Layer frozen = layers.frozen();
-        return (active.size() == 0 ? 0 : active.bytes()) + (frozen == null ? 0 : frozen.rows().bytes());
+        return (active.size() == 0 ? 0 : active.bytes())
+                + (frozen == null ? 0 : frozen.rows().bytes());
     }
 
     /** Freezes the active memtable and replaces it with an empty one. */
@@ -98,7 +118,8 @@ final class RowTable {
     }
 
     /**
-     * Replaces the frozen memtable with the flushed segments. Takes ownership of the reader reference.
+     * Replaces the frozen memtable with the flushed segments. Takes ownership of the reader
+     * reference.
      *
      * @param overlay the active memtable's overlay on the new segments
      * @param ids the Bloom filter for the new segments, or null if there is none yet
@@ -109,7 +130,10 @@ final class RowTable {
         lookup = null;
     }
 
-    /** Returns the Bloom filter for the segments that a flush or merge produced. Called without the lock, by one thread at a time. */
+    /**
+     * Returns the Bloom filter for the segments that a flush or merge produced. Called without the
+     * lock, by one thread at a time.
+     */
     @Nullable IdBloomFilter filterFor(SegmentSet next, @Nullable Layer frozen) throws IOException {
         IdBloomFilter known = filter;
         if (known != null) return known.update(next, frozen == null ? null : frozen.rows());
@@ -132,7 +156,8 @@ final class RowTable {
     }
 
     /**
-     * Writes a batch. It must be non-empty, have the table's dimension and pass {@link io.lynse.model.BatchRules}.
+     * Writes a batch. It must be non-empty, have the table's dimension and pass {@link
+     * io.lynse.model.BatchRules}.
      *
      * @param clock the clock value for the order stamps of new rows
      * @return the ids of the rows, in row order
@@ -149,7 +174,10 @@ final class RowTable {
         void accept(MemtableSnapshot rows) throws IOException;
     }
 
-    /** Like {@link #write}, but sends the rows directly to Lucene in parts. They become visible only after {@link #completeFlush}. All earlier rows must already be flushed. */
+    /**
+     * Like {@link #write}, but sends the rows directly to Lucene in parts. They become visible only
+     * after {@link #completeFlush}. All earlier rows must already be flushed.
+     */
     Ids writeThrough(RowBatch batch, long clock, int partRows, Sink sink) throws IOException {
         Ids ids = validateAndAssignIds(batch);
         Memtable published = active;
@@ -171,15 +199,20 @@ final class RowTable {
     }
 
     private Ids validateAndAssignIds(RowBatch batch) throws IOException {
-        if (batch.vectors().dimension() != dimension) throw new IllegalStateException("batch dimension does not match the collection");
+        if (batch.vectors().dimension() != dimension) {
+            throw new IllegalStateException("batch dimension does not match the collection");
+        }
         Ids ids = batch.ids() == null ? generateIds(batch.count()) : batch.ids();
         if (batch.kind() == WriteKind.ADD && batch.ids() != null) rejectExistingIds(ids);
         return ids;
     }
 
-    private void writeRows(RowBatch batch, Ids ids, int from, int to, long clock) throws IOException {
+    private void writeRows(RowBatch batch, Ids ids, int from, int to, long clock)
+            throws IOException {
         MemorySegment vectors = MemorySegment.ofBuffer(batch.vectors().data());
-        for (int row = from; row < to; row++) writeRow(batch, ids, row, vectors, clock, batch.kind() == WriteKind.UPSERT);
+        for (int row = from; row < to; row++) {
+            writeRow(batch, ids, row, vectors, clock, batch.kind() == WriteKind.UPSERT);
+        }
         counter.recordStamp(clock);
     }
 
@@ -197,7 +230,9 @@ final class RowTable {
         }
     }
 
-    private void writeRow(RowBatch batch, Ids ids, int row, MemorySegment vectors, long clock, boolean mayExist) throws IOException {
+    private void writeRow(
+            RowBatch batch, Ids ids, int row, MemorySegment vectors, long clock, boolean mayExist)
+            throws IOException {
         Fields given = batch.fields().get(row);
         byte[] fields = given == null ? null : given.encoded();
         int slot = mayExist ? active.find(ids, row) : MemtableSnapshot.ABSENT;
@@ -223,27 +258,46 @@ final class RowTable {
     /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */
     private int openSlot(Ids ids, int row, LowerVersion lower) {
         int slot = active.openSlot(ids, row, true, lower.clock, lower.place);
-        if (lower.frozenSlot != MemtableSnapshot.ABSENT) layers.overlay().overrideFrozen(lower.frozenSlot, slot);
-        else layers.overlay().overrideDoc(lower.segment, lower.doc, slot);
+        if (lower.frozenSlot != MemtableSnapshot.ABSENT) {
+            layers.overlay().overrideFrozen(lower.frozenSlot, slot);
+        } else {
+            layers.overlay().overrideDoc(lower.segment, lower.doc, slot);
+        }
         return slot;
     }
 
-    /** Finds a row in the layers below the active memtable, which must have no slot for it. Returns null if the row does not exist. */
+    /**
+     * Finds a row in the layers below the active memtable, which must have no slot for it. Returns
+     * null if the row does not exist.
+     */
     private @Nullable LowerVersion findBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
         int slot = frozen == null ? MemtableSnapshot.ABSENT : frozen.rows().find(ids, row);
         if (frozen != null && slot != MemtableSnapshot.ABSENT) {
             MemtableSnapshot table = frozen.rows();
-            return new LowerVersion(table.isDeleted(table.currentVersion(slot)), table.clock(slot), table.place(slot), slot, 0, 0);
+            return new LowerVersion(
+                    table.isDeleted(table.currentVersion(slot)),
+                    table.clock(slot),
+                    table.place(slot),
+                    slot,
+                    0,
+                    0);
         }
         RowLookup found = lookUp(ids, row);
         if (found == null) return null;
         return new LowerVersion(
-                found.tombstoned(), found.rows().clock(found.doc()), found.rows().place(found.doc()), MemtableSnapshot.ABSENT,
-                found.segment(), found.doc());
+                found.tombstoned(),
+                found.rows().clock(found.doc()),
+                found.rows().place(found.doc()),
+                MemtableSnapshot.ABSENT,
+                found.segment(),
+                found.doc());
     }
 
-    /** Returns the fields of a row that must exist below the active memtable. They come from the frozen memtable if it stores them, and otherwise from Lucene. */
+    /**
+     * Returns the fields of a row that must exist below the active memtable. They come from the
+     * frozen memtable if it stores them, and otherwise from Lucene.
+     */
     private byte[] fieldsBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
         int slot = frozen == null ? MemtableSnapshot.ABSENT : frozen.rows().find(ids, row);
@@ -252,7 +306,13 @@ final class RowTable {
             if (!frozen.rows().isTombstoneOnly(version)) return frozen.rows().fields(version);
         }
         RowLookup found = lookUp(ids, row);
-        if (found == null) throw new IOException("row " + ids.get(row) + " has a tombstone change in the memtable but is missing from the segments");
+        if (found == null) {
+            throw new IOException(
+                    "row "
+                            + ids.get(row)
+                            + " has a tombstone change in the memtable but is missing from the"
+                            + " segments");
+        }
         return found.rows().fields(found.doc());
     }
 
@@ -266,7 +326,9 @@ final class RowTable {
 
     private Ids generateIds(int count) {
         long first = counts().maxId() + 1;
-        if (first < 0 || first > Long.MAX_VALUE - count) throw invalidIds("no unused integer id remains above " + counter.largestIntId());
+        if (first < 0 || first > Long.MAX_VALUE - count) {
+            throw invalidIds("no unused integer id remains above " + counter.largestIntId());
+        }
         return Ids.range(first, count);
     }
 
@@ -284,8 +346,9 @@ final class RowTable {
             key = intKey;
         }
         IdBloomFilter known = filter;
-        if (known == null) filterNeeded = true;
-        else if (!known.mightContain(key)) return null;
+        if (known == null) {
+            filterNeeded = true;
+        } else if (!known.mightContain(key)) return null;
         RowLookup rowLookup = lookup;
         if (rowLookup == null) lookup = rowLookup = new RowLookup(segments());
         return rowLookup.find(key) ? rowLookup : null;
@@ -293,7 +356,11 @@ final class RowTable {
 
     /** Estimates the memtable memory that a batch needs. */
     static long estimateBytes(RowBatch batch, ElementType elementType) {
-        return Memtable.estimateBytes(batch.count(), batch.vectors().dimension(), elementType, batch.fields().bytes().remaining());
+        return Memtable.estimateBytes(
+                batch.count(),
+                batch.vectors().dimension(),
+                elementType,
+                batch.fields().bytes().remaining());
     }
 
     private Memtable newTable() {

@@ -1,16 +1,21 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.memtable.MemtableFlush;
 import io.lynse.engine.memtable.Layer;
+import io.lynse.engine.memtable.MemtableFlush;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
-import java.io.IOException;
+
 import org.jspecify.annotations.Nullable;
 
-/** Writes the rows of one collection to Lucene and opens the resulting segments. Handles one flush or one oversized batch at a time. */
+import java.io.IOException;
+
+/**
+ * Writes the rows of one collection to Lucene and opens the resulting segments. Handles one flush
+ * or one oversized batch at a time.
+ */
 final class SegmentWriter {
 
     private final CollectionFiles files;
@@ -35,14 +40,25 @@ final class SegmentWriter {
     }
 
     /**
-     * Writes a batch that exceeds the node's memtable budget directly to Lucene. Requires the lock, and all earlier rows must be flushed.
+     * Writes a batch that exceeds the node's memtable budget directly to Lucene. Requires the lock,
+     * and all earlier rows must be flushed.
      *
-     * @throws io.lynse.error.LynseException InvalidArgument if the batch is rejected. Nothing is changed.
+     * @throws io.lynse.error.LynseException InvalidArgument if the batch is rejected. Nothing is
+     *     changed.
      */
     Ids writeThrough(RowTable rows, RowBatch batch, long clock) throws IOException {
-        long partRows = Math.max(1, thresholds.bytes() * batch.count() / RowTable.estimateBytes(batch, rows.elementType()));
-        Ids ids = rows.writeThrough(
-                batch, clock, (int) Math.min(partRows, batch.count()), part -> MemtableFlush.writeTo(files.writer(), part, document(rows)));
+        long partRows =
+                Math.max(
+                        1,
+                        thresholds.bytes()
+                                * batch.count()
+                                / RowTable.estimateBytes(batch, rows.elementType()));
+        Ids ids =
+                rows.writeThrough(
+                        batch,
+                        clock,
+                        (int) Math.min(partRows, batch.count()),
+                        part -> MemtableFlush.writeTo(files.writer(), part, document(rows)));
         reopen(rows);
         return ids;
     }

@@ -1,15 +1,21 @@
 package io.lynse.engine.collection;
 
 import io.lynse.engine.memtable.ReadView;
+
 import java.io.IOException;
 
-/** Tracks whether the files from which a collection was opened have been verified, and runs that slow verification. */
+/**
+ * Tracks whether the files from which a collection was opened have been verified, and runs that
+ * slow verification.
+ */
 final class VerificationState {
 
     private final CollectionState state;
     private volatile boolean done;
 
-    /** @param done whether the files were already verified during open */
+    /**
+     * @param done whether the files were already verified during open
+     */
     VerificationState(CollectionState state, boolean done) {
         this.state = state;
         this.done = done;
@@ -26,13 +32,15 @@ final class VerificationState {
             FileChecksumVerifier.check(opened.reader(), () -> state.failure() != null);
             done = true;
         } catch (IOException | RuntimeException cause) {
-            state.run(() -> {
-                throw cause;
-            });
+            state.run(
+                    () -> {
+                        throw cause;
+                    });
         } catch (InternalError unreadable) {
-            state.run(() -> {
-                throw new MappedReadFailure(unreadable);
-            });
+            state.run(
+                    () -> {
+                        throw new MappedReadFailure(unreadable);
+                    });
         }
     }
 }

@@ -4,13 +4,18 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 
-/** Enforces a deadline during filter evaluation. It counts steps of a few nanoseconds each and reads the clock periodically. Checking once per row is not enough, because a row can contain a string of any length, and a thread that runs past its deadline delays other requests. Not thread-safe. */
+/**
+ * Enforces a deadline during filter evaluation. It counts steps of a few nanoseconds each and reads
+ * the clock periodically. Checking once per row is not enough, because a row can contain a string
+ * of any length, and a thread that runs past its deadline delays other requests. Not thread-safe.
+ */
 final class DeadlineChecker {
 
     private static final int STEPS_PER_CHECK = 1 << 16;
 
     private final Deadline deadline;
-    private int stepsUntilCheck; // Starts at zero, so that the first step detects an expired deadline.
+    // Starts at zero, so that the first step detects an expired deadline.
+    private int stepsUntilCheck;
 
     DeadlineChecker(Deadline deadline) {
         this.deadline = deadline;
@@ -28,7 +33,10 @@ final class DeadlineChecker {
 
     private void checkDeadline() {
         if (deadline.passed()) {
-            throw new LynseException(new LynseError.DeadlineExceeded("filter evaluation timed out: simplify the filter or increase the timeout"));
+            throw new LynseException(
+                    new LynseError.DeadlineExceeded(
+                            "filter evaluation timed out: simplify the filter or increase the"
+                                    + " timeout"));
         }
         stepsUntilCheck = STEPS_PER_CHECK;
     }

@@ -1,7 +1,7 @@
 package io.lynse.engine.filter;
 
 import com.google.re2j.Pattern;
-import io.lynse.engine.filter.Expression.IsNull;
+
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.Arithmetic;
 import io.lynse.engine.filter.Expression.Between;
@@ -10,22 +10,27 @@ import io.lynse.engine.filter.Expression.Case;
 import io.lynse.engine.filter.Expression.Compare;
 import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.Expression.Constant;
-import io.lynse.engine.filter.Expression.Field;
 import io.lynse.engine.filter.Expression.Contains;
-import io.lynse.engine.filter.Expression.Like;
+import io.lynse.engine.filter.Expression.Field;
 import io.lynse.engine.filter.Expression.InList;
+import io.lynse.engine.filter.Expression.IsNull;
+import io.lynse.engine.filter.Expression.Like;
 import io.lynse.engine.filter.Expression.Not;
 import io.lynse.engine.filter.Expression.NumericString;
 import io.lynse.engine.filter.Expression.Operation;
 import io.lynse.engine.filter.Expression.Or;
 import io.lynse.engine.filter.Expression.Regexp;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates an expression for one row with SQL's three-valued logic. A missing field is null, an operation on null gives null, and a null condition does not match. Values of different types are unequal and unordered. Arrays and objects support only containment and null tests.
+ * Evaluates an expression for one row with SQL's three-valued logic. A missing field is null, an
+ * operation on null gives null, and a null condition does not match. Values of different types are
+ * unequal and unordered. Arrays and objects support only containment and null tests.
  *
  * @param fields the row's values, indexed like the filter's field names
  * @param deadlineChecker charged for all work that grows with the length of a string or array
@@ -33,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
 
     private static final int ARITHMETIC_STEPS = 8; // Operands can have thousands of digits.
-    private static final int UNMETERED_STEPS_MAX = 1 << 16; // At most about a millisecond, which needs no deadline checks in between.
+    // At most about a millisecond, which needs no deadline checks in between.
+    private static final int UNMETERED_STEPS_MAX = 1 << 16;
 
     boolean isTrue(Expression condition) {
         return Boolean.TRUE.equals(evaluate(condition));
@@ -46,21 +52,39 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
             case Field(int index) -> fields[index];
             case Compare comparison -> compare(comparison);
             case Between(Expression value, Expression low, Expression high) -> {
-                // Evaluate the value only once. Otherwise, nested BETWEENs would take exponential time.
-                Expression evaluated = value instanceof NumericString ? value : new Constant(evaluate(value));
-                yield evaluateAll(List.of(new Compare(evaluated, Comparison.GREATER_OR_EQUAL, low), new Compare(evaluated, Comparison.LESS_OR_EQUAL, high)), true);
+                // Evaluate the value only once. Otherwise, nested BETWEENs would take exponential
+                // time.
+                Expression evaluated =
+                        value instanceof NumericString ? value : new Constant(evaluate(value));
+                yield evaluateAll(
+                        List.of(
+                                new Compare(evaluated, Comparison.GREATER_OR_EQUAL, low),
+                                new Compare(evaluated, Comparison.LESS_OR_EQUAL, high)),
+                        true);
             }
             case InList inList -> evaluateIn(inList);
-            case Like(Expression text, LikePattern pattern) -> evaluate(text) instanceof String found ? (Boolean) pattern.match(found, deadlineChecker) : null;
-            case Regexp(Expression text, var pattern) -> evaluate(text) instanceof String found ? (Boolean) matches(found, pattern) : null;
+            case Like(Expression text, LikePattern pattern) ->
+                    evaluate(text) instanceof String found
+                            ? (Boolean) pattern.match(found, deadlineChecker)
+                            : null;
+            case Regexp(Expression text, var pattern) ->
+                    evaluate(text) instanceof String found
+                            ? (Boolean) matches(found, pattern)
+                            : null;
             case IsNull(Expression value) -> evaluate(value) == null;
-            case Contains(Expression array, Expression element) -> evaluate(array) instanceof List<?> elements ? contains(elements, evaluate(element)) : null;
-            case Not(Expression condition) -> evaluate(condition) instanceof Boolean known ? !known : null;
+            case Contains(Expression array, Expression element) ->
+                    evaluate(array) instanceof List<?> elements
+                            ? contains(elements, evaluate(element))
+                            : null;
+            case Not(Expression condition) ->
+                    evaluate(condition) instanceof Boolean known ? !known : null;
             case And(List<Expression> conditions) -> evaluateAll(conditions, true);
             case Or(List<Expression> conditions) -> evaluateAll(conditions, false);
             case Arithmetic(Expression left, Operation operation, Expression right) -> {
                 deadlineChecker.spend(ARITHMETIC_STEPS);
-                yield evaluate(left) instanceof Number a && evaluate(right) instanceof Number b ? compute(a, operation, b) : null;
+                yield evaluate(left) instanceof Number a && evaluate(right) instanceof Number b
+                        ? compute(a, operation, b)
+                        : null;
             }
             case Call(Function function, List<Expression> arguments) -> {
                 var values = new ArrayList<@Nullable Object>(arguments.size());
@@ -71,7 +95,10 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
                 }
                 yield function.apply(values);
             }
-            case Case(List<Expression> conditions, List<Expression> values, Expression otherwise) -> {
+            case Case(
+                            List<Expression> conditions,
+                            List<Expression> values,
+                            Expression otherwise) -> {
                 for (int i = 0; i < conditions.size(); i++) {
                     if (isTrue(conditions.get(i))) yield evaluate(values.get(i));
                 }
@@ -80,7 +107,10 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
         };
     }
 
-    /** Matches a regular expression. Each character costs up to one step per instruction of the pattern. */
+    /**
+     * Matches a regular expression. Each character costs up to one step per instruction of the
+     * pattern.
+     */
     private boolean matches(String text, Pattern pattern) {
         int steps = pattern.programSize();
         boolean isShort = (long) text.length() * steps <= UNMETERED_STEPS_MAX;
@@ -88,13 +118,17 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
         return pattern.matcher(isShort ? text : deadlineChecker.metered(text, steps)).find();
     }
 
-    /** Evaluates AND if {@code expected} is true, and OR if it is false. Returns null if no operand decides the result and at least one is null. */
+    /**
+     * Evaluates AND if {@code expected} is true, and OR if it is false. Returns null if no operand
+     * decides the result and at least one is null.
+     */
     private @Nullable Boolean evaluateAll(List<Expression> conditions, boolean expected) {
         Boolean result = expected;
         for (Expression condition : conditions) {
             Object value = evaluate(condition);
-            if (!(value instanceof Boolean known)) result = null;
-            else if (known != expected) return known;
+            if (!(value instanceof Boolean known)) {
+                result = null;
+            } else if (known != expected) return known;
         }
         return result;
     }
@@ -102,17 +136,30 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
     private @Nullable Boolean compare(Compare compared) {
         Object left = evaluate(compared.left());
         Object right = evaluate(compared.right());
-        if (left instanceof Number && compared.right() instanceof NumericString(_, Number number)) right = number;
-        if (right instanceof Number && compared.left() instanceof NumericString(_, Number number)) left = number;
-        return left == null || right == null || isNested(left) || isNested(right) ? null : compare(left, compared.operator(), right);
+        if (left instanceof Number && compared.right() instanceof NumericString(_, Number number)) {
+            right = number;
+        }
+        if (right instanceof Number && compared.left() instanceof NumericString(_, Number number)) {
+            left = number;
+        }
+        return left == null || right == null || isNested(left) || isNested(right)
+                ? null
+                : compare(left, compared.operator(), right);
     }
 
     private @Nullable Boolean compare(Object left, Comparison operator, Object right) {
         int order;
-        if (left instanceof Number a && right instanceof Number b) order = Numbers.compare(a, b);
-        else if (left instanceof String a && right instanceof String b) order = compare(a, b);
-        else if (left instanceof Boolean a && right instanceof Boolean b) order = a.compareTo(b);
-        else return operator == Comparison.NOT_EQUAL ? Boolean.TRUE : operator == Comparison.EQUAL ? Boolean.FALSE : null;
+        if (left instanceof Number a && right instanceof Number b) {
+            order = Numbers.compare(a, b);
+        } else if (left instanceof String a && right instanceof String b) {
+            order = compare(a, b);
+        } else if (left instanceof Boolean a && right instanceof Boolean b) {
+            order = a.compareTo(b);
+        } else {
+            return operator == Comparison.NOT_EQUAL
+                    ? Boolean.TRUE
+                    : operator == Comparison.EQUAL ? Boolean.FALSE : null;
+        }
         return switch (operator) {
             case EQUAL -> order == 0;
             case NOT_EQUAL -> order != 0;
@@ -130,7 +177,11 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
         for (int i = 0; i < length; i++) {
             char x = a.charAt(i);
             char y = b.charAt(i);
-            if (x != y) return Character.isSurrogate(x) == Character.isSurrogate(y) ? x - y : Character.isSurrogate(x) ? 1 : -1;
+            if (x != y) {
+                return Character.isSurrogate(x) == Character.isSurrogate(y)
+                        ? x - y
+                        : Character.isSurrogate(x) ? 1 : -1;
+            }
         }
         return a.length() - b.length();
     }
@@ -138,7 +189,9 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
     private @Nullable Boolean evaluateIn(InList inList) {
         Object value = evaluate(inList.value());
         if (value == null || isNested(value)) return null;
-        return inList.options().contains(Numbers.key(value)) ? Boolean.TRUE : inList.containsNull() ? null : Boolean.FALSE;
+        return inList.options().contains(Numbers.key(value))
+                ? Boolean.TRUE
+                : inList.containsNull() ? null : Boolean.FALSE;
     }
 
     private @Nullable Boolean contains(List<?> elements, @Nullable Object wanted) {
@@ -156,12 +209,13 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
     }
 
     private static @Nullable Number compute(Number a, Operation operation, Number b) {
-        Number result = switch (operation) {
-            case PLUS -> Numbers.plus(a, b);
-            case MINUS -> Numbers.minus(a, b);
-            case TIMES -> Numbers.times(a, b);
-            case DIVIDED_BY -> a.doubleValue() / b.doubleValue();
-        };
+        Number result =
+                switch (operation) {
+                    case PLUS -> Numbers.plus(a, b);
+                    case MINUS -> Numbers.minus(a, b);
+                    case TIMES -> Numbers.times(a, b);
+                    case DIVIDED_BY -> a.doubleValue() / b.doubleValue();
+                };
         return result instanceof Double real && !Double.isFinite(real) ? null : result;
     }
 }

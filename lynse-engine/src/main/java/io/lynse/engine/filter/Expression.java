@@ -1,27 +1,39 @@
 package io.lynse.engine.filter;
 
 import com.google.re2j.Pattern;
-import java.util.List;
-import java.util.Set;
+
 import org.jspecify.annotations.Nullable;
 
-/** The syntax tree of a {@code where} condition. {@link Evaluator} defines the semantics of each node. Values have the types that {@link io.lynse.model.field.Fields#toMap} returns. */
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The syntax tree of a {@code where} condition. {@link Evaluator} defines the semantics of each
+ * node. Values have the types that {@link io.lynse.model.field.Fields#toMap} returns.
+ */
 sealed interface Expression {
 
     record Constant(@Nullable Object value) implements Expression {}
 
-    /** A string literal that parses as a number. It acts as a number when it is compared with one. */
+    /**
+     * A string literal that parses as a number. It acts as a number when it is compared with one.
+     */
     record NumericString(String text, Number number) implements Expression {}
 
-    /** @param index the index of the field's name in {@link Filter#names} */
+    /**
+     * @param index the index of the field's name in {@link Filter#names}
+     */
     record Field(int index) implements Expression {}
 
     record Compare(Expression left, Comparison operator, Expression right) implements Expression {}
 
     record Between(Expression value, Expression low, Expression high) implements Expression {}
 
-    /** @param options the listed values, normalized with {@link Numbers#key} */
-    record InList(Expression value, Set<Object> options, boolean containsNull) implements Expression {}
+    /**
+     * @param options the listed values, normalized with {@link Numbers#key}
+     */
+    record InList(Expression value, Set<Object> options, boolean containsNull)
+            implements Expression {}
 
     record Like(Expression text, LikePattern pattern) implements Expression {}
 
@@ -38,7 +50,8 @@ sealed interface Expression {
 
     record Or(List<Expression> conditions) implements Expression {}
 
-    record Arithmetic(Expression left, Operation operation, Expression right) implements Expression {}
+    record Arithmetic(Expression left, Operation operation, Expression right)
+            implements Expression {}
 
     record Call(Function function, List<Expression> arguments) implements Expression {}
 
@@ -47,10 +60,16 @@ sealed interface Expression {
      *
      * @param conditions the conditions. The first true one selects the value with the same index.
      */
-    record Case(List<Expression> conditions, List<Expression> values, Expression otherwise) implements Expression {}
+    record Case(List<Expression> conditions, List<Expression> values, Expression otherwise)
+            implements Expression {}
 
     enum Comparison {
-        EQUAL("="), NOT_EQUAL("<>"), LESS("<"), LESS_OR_EQUAL("<="), GREATER(">"), GREATER_OR_EQUAL(">=");
+        EQUAL("="),
+        NOT_EQUAL("<>"),
+        LESS("<"),
+        LESS_OR_EQUAL("<="),
+        GREATER(">"),
+        GREATER_OR_EQUAL(">=");
 
         final String symbol;
 
@@ -59,5 +78,10 @@ sealed interface Expression {
         }
     }
 
-    enum Operation { PLUS, MINUS, TIMES, DIVIDED_BY }
+    enum Operation {
+        PLUS,
+        MINUS,
+        TIMES,
+        DIVIDED_BY
+    }
 }

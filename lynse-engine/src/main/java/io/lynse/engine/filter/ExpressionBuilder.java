@@ -2,7 +2,7 @@ package io.lynse.engine.filter;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.lynse.engine.filter.Expression.IsNull;
+
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.Arithmetic;
 import io.lynse.engine.filter.Expression.Between;
@@ -11,15 +11,22 @@ import io.lynse.engine.filter.Expression.Case;
 import io.lynse.engine.filter.Expression.Compare;
 import io.lynse.engine.filter.Expression.Comparison;
 import io.lynse.engine.filter.Expression.Constant;
-import io.lynse.engine.filter.Expression.Field;
 import io.lynse.engine.filter.Expression.Contains;
-import io.lynse.engine.filter.Expression.Like;
+import io.lynse.engine.filter.Expression.Field;
 import io.lynse.engine.filter.Expression.InList;
+import io.lynse.engine.filter.Expression.IsNull;
+import io.lynse.engine.filter.Expression.Like;
 import io.lynse.engine.filter.Expression.Not;
 import io.lynse.engine.filter.Expression.NumericString;
 import io.lynse.engine.filter.Expression.Operation;
 import io.lynse.engine.filter.Expression.Or;
 import io.lynse.engine.filter.Expression.Regexp;
+
+import org.antlr.v4.runtime.ParserRuleContext;
+import org.antlr.v4.runtime.Token;
+import org.antlr.v4.runtime.tree.TerminalNode;
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -27,21 +34,26 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.Token;
-import org.antlr.v4.runtime.tree.TerminalNode;
-import org.jspecify.annotations.Nullable;
 
-/** Builds the {@link Expression} tree of one condition from its parse tree. Each instance is used once. */
+/**
+ * Builds the {@link Expression} tree of one condition from its parse tree. Each instance is used
+ * once.
+ */
 final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     /** Limits arithmetic operations, because each one makes the tree one level deeper. */
     private static final int ARITHMETIC_MAX = 200;
 
-    /** Limits the fields and constants that are evaluated for every row. An {@code IN} list counts as at most one. */
+    /**
+     * Limits the fields and constants that are evaluated for every row. An {@code IN} list counts
+     * as at most one.
+     */
     private static final int VALUES_MAX = 2_000;
 
-    /** Limits the total RE2/J program size of all regular expressions. Matching takes up to this many steps per character. */
+    /**
+     * Limits the total RE2/J program size of all regular expressions. Matching takes up to this
+     * many steps per character.
+     */
     private static final int PATTERN_STEPS_MAX = 10_000;
 
     private static final Constant NULL = new Constant(null);
@@ -75,7 +87,9 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     @Override
     public Expression visitNegation(WhereParser.NegationContext negation) {
-        return negation.NOT() != null ? new Not(visit(negation.negation())) : visit(negation.predicate());
+        return negation.NOT() != null
+                ? new Not(visit(negation.negation()))
+                : visit(negation.predicate());
     }
 
     @Override
@@ -83,13 +97,21 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         Expression value = visit(predicate.operand());
         return switch (predicate.test()) {
             case null -> value;
-            case WhereParser.ComparedContext test -> new Compare(value, comparison(test.getStart().getText()), visit(test.operand()));
+            case WhereParser.ComparedContext test ->
+                    new Compare(
+                            value, comparison(test.getStart().getText()), visit(test.operand()));
             case WhereParser.AbsentContext test -> negateIf(test.NOT(), new IsNull(value));
             case WhereParser.HoldingContext test -> new Contains(value, visit(test.operand()));
-            case WhereParser.ListedContext test -> negateIf(test.NOT(), inList(value, test.option()));
-            case WhereParser.BetweenContext test -> negateIf(test.NOT(), new Between(value, visit(test.operand(0)), visit(test.operand(1))));
-            case WhereParser.LikeContext test -> negateIf(test.NOT(), new Like(value, like(test.TEXT().getSymbol())));
-            case WhereParser.RegexpContext test -> negateIf(test.NOT(), new Regexp(value, regexp(test.TEXT().getSymbol())));
+            case WhereParser.ListedContext test ->
+                    negateIf(test.NOT(), inList(value, test.option()));
+            case WhereParser.BetweenContext test ->
+                    negateIf(
+                            test.NOT(),
+                            new Between(value, visit(test.operand(0)), visit(test.operand(1))));
+            case WhereParser.LikeContext test ->
+                    negateIf(test.NOT(), new Like(value, like(test.TEXT().getSymbol())));
+            case WhereParser.RegexpContext test ->
+                    negateIf(test.NOT(), new Regexp(value, regexp(test.TEXT().getSymbol())));
             default -> throw new IllegalStateException("unknown predicate: " + predicate.getText());
         };
     }
@@ -107,7 +129,9 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     @Override
     public Expression visitNegative(WhereParser.NegativeContext negative) {
         Expression value = visit(negative.factor());
-        return value instanceof Constant(Number number) ? new Constant(Numbers.minus(0L, number)) : arithmetic(negative.getStart(), new Constant(0L), Operation.MINUS, value);
+        return value instanceof Constant(Number number)
+                ? new Constant(Numbers.minus(0L, number))
+                : arithmetic(negative.getStart(), new Constant(0L), Operation.MINUS, value);
     }
 
     @Override
@@ -119,42 +143,70 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     public Expression visitConstant(WhereParser.ConstantContext constant) {
         countValue(constant.getStart());
         Object value = value(constant.literal());
-        return value instanceof String text && Numbers.parse(text) instanceof Number number ? new NumericString(text, number) : new Constant(value);
+        return value instanceof String text && Numbers.parse(text) instanceof Number number
+                ? new NumericString(text, number)
+                : new Constant(value);
     }
 
     @Override
     public Expression visitChoice(WhereParser.ChoiceContext choice) {
         List<Expression> values = visitAll(choice.operand());
         int cases = choice.condition().size();
-        return new Case(visitAll(choice.condition()), values.subList(0, cases), values.size() > cases ? values.getLast() : NULL);
+        return new Case(
+                visitAll(choice.condition()),
+                values.subList(0, cases),
+                values.size() > cases ? values.getLast() : NULL);
     }
 
     @Override
     public Expression visitCast(WhereParser.CastContext cast) {
-        Function function = switch (cast.NAME().getText().toUpperCase(Locale.ROOT)) {
-            case "TEXT", "VARCHAR", "STRING" -> Function.TO_TEXT;
-            case "INTEGER", "INT", "BIGINT" -> Function.TO_INTEGER;
-            case "REAL", "DOUBLE", "FLOAT" -> Function.TO_REAL;
-            default -> throw invalidFilter(cast.NAME().getSymbol(), "unknown type " + cast.NAME() + "; supported types are TEXT, INTEGER and REAL");
-        };
+        Function function =
+                switch (cast.NAME().getText().toUpperCase(Locale.ROOT)) {
+                    case "TEXT", "VARCHAR", "STRING" -> Function.TO_TEXT;
+                    case "INTEGER", "INT", "BIGINT" -> Function.TO_INTEGER;
+                    case "REAL", "DOUBLE", "FLOAT" -> Function.TO_REAL;
+                    default ->
+                            throw invalidFilter(
+                                    cast.NAME().getSymbol(),
+                                    "unknown type "
+                                            + cast.NAME()
+                                            + "; supported types are TEXT, INTEGER and REAL");
+                };
         return new Call(function, List.of(visit(cast.operand())));
     }
 
     @Override
     public Expression visitCall(WhereParser.CallContext call) {
         String name = call.NAME().getText().toUpperCase(Locale.ROOT);
-        Function function = Arrays.stream(Function.values()).filter(each -> each.isCallable && each.name().equals(name)).findFirst()
-                .orElseThrow(() -> invalidFilter(call.getStart(), "unknown function " + call.NAME() + "; supported functions are " + Arrays.stream(Function.values())
-                        .filter(each -> each.isCallable).map(Enum::name).collect(Collectors.joining(", "))));
+        Function function =
+                Arrays.stream(Function.values())
+                        .filter(each -> each.isCallable && each.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(
+                                () ->
+                                        invalidFilter(
+                                                call.getStart(),
+                                                "unknown function "
+                                                        + call.NAME()
+                                                        + "; supported functions are "
+                                                        + Arrays.stream(Function.values())
+                                                                .filter(each -> each.isCallable)
+                                                                .map(Enum::name)
+                                                                .collect(
+                                                                        Collectors.joining(", "))));
         int argumentCount = call.operand().size();
-        if (argumentCount < 1 || argumentCount > function.argumentsMax) throw invalidFilter(call.getStart(), name + " does not accept " + argumentCount + " arguments");
+        if (argumentCount < 1 || argumentCount > function.argumentsMax) {
+            throw invalidFilter(
+                    call.getStart(), name + " does not accept " + argumentCount + " arguments");
+        }
         return new Call(function, visitAll(call.operand()));
     }
 
     @Override
     public Expression visitField(WhereParser.FieldContext field) {
         countValue(field.getStart());
-        String name = field.NAME() != null ? field.NAME().getText() : unquote(field.QUOTED().getSymbol());
+        String name =
+                field.NAME() != null ? field.NAME().getText() : unquote(field.QUOTED().getSymbol());
         int index = names.indexOf(name);
         if (index < 0) {
             index = names.size();
@@ -164,11 +216,18 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     private void countValue(Token value) {
-        if (++values > VALUES_MAX) throw invalidFilter(value, "the filter has more than " + VALUES_MAX + " fields and constants; use IN (...) for long lists");
+        if (++values > VALUES_MAX) {
+            throw invalidFilter(
+                    value,
+                    "the filter has more than "
+                            + VALUES_MAX
+                            + " fields and constants; use IN (...) for long lists");
+        }
     }
 
     private List<Expression> visitAll(List<? extends ParserRuleContext> parts) {
-        var expressions = new ArrayList<Expression>(parts.size()); // A stream would use more stack frames for nested conditions.
+        // A stream would use more stack frames for nested conditions.
+        var expressions = new ArrayList<Expression>(parts.size());
         for (ParserRuleContext part : parts) expressions.add(visit(part));
         return List.copyOf(expressions);
     }
@@ -178,28 +237,37 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     }
 
     /** Builds a left-associative chain from operands separated by operators. */
-    private Expression leftAssociative(ParserRuleContext parent, List<? extends ParserRuleContext> parts) {
+    private Expression leftAssociative(
+            ParserRuleContext parent, List<? extends ParserRuleContext> parts) {
         Expression result = visit(parts.getFirst());
         for (int i = 1; i < parts.size(); i++) {
-            Operation operation = switch (parent.getChild(2 * i - 1).getText()) {
-                case "+" -> Operation.PLUS;
-                case "-" -> Operation.MINUS;
-                case "*" -> Operation.TIMES;
-                default -> Operation.DIVIDED_BY;
-            };
+            Operation operation =
+                    switch (parent.getChild(2 * i - 1).getText()) {
+                        case "+" -> Operation.PLUS;
+                        case "-" -> Operation.MINUS;
+                        case "*" -> Operation.TIMES;
+                        default -> Operation.DIVIDED_BY;
+                    };
             result = arithmetic(parts.get(i).getStart(), result, operation, visit(parts.get(i)));
         }
         return result;
     }
 
-    private Expression arithmetic(Token at, Expression left, Operation operation, Expression right) {
-        if (++operations > ARITHMETIC_MAX) throw invalidFilter(at, "the filter has more than " + ARITHMETIC_MAX + " arithmetic operations");
+    private Expression arithmetic(
+            Token at, Expression left, Operation operation, Expression right) {
+        if (++operations > ARITHMETIC_MAX) {
+            throw invalidFilter(
+                    at, "the filter has more than " + ARITHMETIC_MAX + " arithmetic operations");
+        }
         return new Arithmetic(left, operation, right);
     }
 
     private static Comparison comparison(String symbol) {
         String canonical = symbol.equals("!=") ? "<>" : symbol;
-        return Arrays.stream(Comparison.values()).filter(each -> each.symbol.equals(canonical)).findFirst().orElseThrow();
+        return Arrays.stream(Comparison.values())
+                .filter(each -> each.symbol.equals(canonical))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static InList inList(Expression value, List<WhereParser.OptionContext> items) {
@@ -208,13 +276,19 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         for (WhereParser.OptionContext each : items) {
             Object option = value(each.literal());
             if (each.literal().getStart() != each.getStart()) { // The literal has a minus sign.
-                if (!(option instanceof Number number)) throw invalidFilter(each.getStart(), "a minus sign must be followed by a number");
+                if (!(option instanceof Number number)) {
+                    throw invalidFilter(
+                            each.getStart(), "a minus sign must be followed by a number");
+                }
                 option = Numbers.minus(0L, number);
             }
             Number numeral = option instanceof String text ? Numbers.parse(text) : null;
             if (numeral != null) options.add(Numbers.key(numeral));
-            if (option == null) containsNull = true;
-            else options.add(Numbers.key(option));
+            if (option == null) {
+                containsNull = true;
+            } else {
+                options.add(Numbers.key(option));
+            }
         }
         return new InList(value, Set.copyOf(options), containsNull);
     }
@@ -238,7 +312,10 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
         try {
             Pattern pattern = Patterns.compile(unquote(token));
             patternSteps += pattern.programSize();
-            if (patternSteps > PATTERN_STEPS_MAX) throw invalidFilter(token, "the filter's regular expressions are too large in total");
+            if (patternSteps > PATTERN_STEPS_MAX) {
+                throw invalidFilter(
+                        token, "the filter's regular expressions are too large in total");
+            }
             return pattern;
         } catch (PatternSyntaxException invalid) {
             throw invalidFilter(token, String.valueOf(invalid.getMessage()));

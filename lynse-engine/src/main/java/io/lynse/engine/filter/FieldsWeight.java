@@ -3,7 +3,7 @@ package io.lynse.engine.filter;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
-import java.io.IOException;
+
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.LeafReaderContext;
@@ -18,10 +18,16 @@ import org.apache.lucene.util.Accountable;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts a filter to Lucene's {@code Weight} interface, so that the query cache can store its matches per segment. */
+import java.io.IOException;
+
+/**
+ * Adapts a filter to Lucene's {@code Weight} interface, so that the query cache can store its
+ * matches per segment.
+ */
 final class FieldsWeight extends ConstantScoreWeight {
 
-    private static final float MATCH_COST = 100; // The cost of evaluating one row, in Lucene's unit of simple operations.
+    // The cost of evaluating one row, in Lucene's unit of simple operations.
+    private static final float MATCH_COST = 100;
 
     private final Filter filter;
     private final Deadline deadline;
@@ -42,21 +48,30 @@ final class FieldsWeight extends ConstantScoreWeight {
     public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
         scorerRequested = true;
         BinaryDocValues fields = segment.reader().getBinaryDocValues(RowDocument.FIELDS);
-        if (fields == null) throw new CorruptIndexException("segment has no doc values for field " + RowDocument.FIELDS, segment.toString());
+        if (fields == null) {
+            throw new CorruptIndexException(
+                    "segment has no doc values for field " + RowDocument.FIELDS,
+                    segment.toString());
+        }
         Filter.Matcher matcher = filter.matcher(deadline);
-        var rows = new TwoPhaseIterator(fields) {
-            @Override
-            public boolean matches() throws IOException {
-                BytesRef value = fields.binaryValue();
-                return matcher.matches(value.bytes, value.offset);
-            }
+        var rows =
+                new TwoPhaseIterator(fields) {
+                    @Override
+                    public boolean matches() throws IOException {
+                        BytesRef value = fields.binaryValue();
+                        return matcher.matches(value.bytes, value.offset);
+                    }
 
-            @Override
-            public float matchCost() {
-                return MATCH_COST;
-            }
-        };
-        return ConstantScoreScorerSupplier.fromIterator(TwoPhaseIterator.asDocIdSetIterator(rows), 1, ScoreMode.COMPLETE_NO_SCORES, segment.reader().maxDoc());
+                    @Override
+                    public float matchCost() {
+                        return MATCH_COST;
+                    }
+                };
+        return ConstantScoreScorerSupplier.fromIterator(
+                TwoPhaseIterator.asDocIdSetIterator(rows),
+                1,
+                ScoreMode.COMPLETE_NO_SCORES,
+                segment.reader().maxDoc());
     }
 
     @Override

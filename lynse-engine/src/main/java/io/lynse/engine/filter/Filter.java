@@ -5,7 +5,7 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.FieldPicker;
-import java.util.List;
+
 import org.antlr.v4.runtime.ANTLRErrorListener;
 import org.antlr.v4.runtime.BaseErrorListener;
 import org.antlr.v4.runtime.CharStreams;
@@ -20,10 +20,15 @@ import org.antlr.v4.runtime.tree.ParseTreeListener;
 import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /** A parsed {@code where} condition that can be evaluated against rows. Immutable. */
 public final class Filter {
 
-    /** The maximum nesting of grammar rules. A pair of parentheses takes seven levels, and a NOT takes one. */
+    /**
+     * The maximum nesting of grammar rules. A pair of parentheses takes seven levels, and a NOT
+     * takes one.
+     */
     private static final int DEPTH_MAX = 400;
 
     private static final int REASON_MAX = 200;
@@ -64,7 +69,9 @@ public final class Filter {
         return text;
     }
 
-    /** @param deadline when to abort, so that an abandoned request does not occupy the thread */
+    /**
+     * @param deadline when to abort, so that an abandoned request does not occupy the thread
+     */
     Matcher matcher(Deadline deadline) {
         return new Matcher(deadline);
     }
@@ -95,19 +102,40 @@ public final class Filter {
      * Creates the error for an invalid condition.
      *
      * @param position the zero-based position of the error in the text
-     * @param reason the explanation. It is truncated, because it may quote too much text to fit in gRPC trailers.
+     * @param reason the explanation. It is truncated, because it may quote too much text to fit in
+     *     gRPC trailers.
      */
     static LynseException invalidFilter(int position, String reason) {
-        String shortened = reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
-        return new LynseException(LynseError.invalid("where", "Invalid argument: invalid where clause at character " + (position + 1) + ": " + shortened));
+        String shortened =
+                reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX) + " ...";
+        return new LynseException(
+                LynseError.invalid(
+                        "where",
+                        "Invalid argument: invalid where clause at character "
+                                + (position + 1)
+                                + ": "
+                                + shortened));
     }
 
-    private static final ANTLRErrorListener THROWING_LISTENER = new BaseErrorListener() {
-        @Override
-        public void syntaxError(Recognizer<?, ?> recognizer, @Nullable Object symbol, int line, int column, String reason, @Nullable RecognitionException cause) {
-            throw invalidFilter(symbol instanceof Token token ? token.getStartIndex() : recognizer instanceof Lexer lexer ? lexer._tokenStartCharIndex : column, reason);
-        }
-    };
+    private static final ANTLRErrorListener THROWING_LISTENER =
+            new BaseErrorListener() {
+                @Override
+                public void syntaxError(
+                        Recognizer<?, ?> recognizer,
+                        @Nullable Object symbol,
+                        int line,
+                        int column,
+                        String reason,
+                        @Nullable RecognitionException cause) {
+                    throw invalidFilter(
+                            symbol instanceof Token token
+                                    ? token.getStartIndex()
+                                    : recognizer instanceof Lexer lexer
+                                            ? lexer._tokenStartCharIndex
+                                            : column,
+                            reason);
+                }
+            };
 
     /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
     private static final class DepthLimit implements ParseTreeListener {
@@ -116,7 +144,10 @@ public final class Filter {
 
         @Override
         public void enterEveryRule(ParserRuleContext rule) {
-            if (++depth > DEPTH_MAX) throw invalidFilter(rule.getStart().getStartIndex(), "the condition is nested too deeply");
+            if (++depth > DEPTH_MAX) {
+                throw invalidFilter(
+                        rule.getStart().getStartIndex(), "the condition is nested too deeply");
+            }
         }
 
         @Override

@@ -1,16 +1,14 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.memtable.ViewPart;
-import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.ViewPart;
 import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.search.BulkScorer;
 import org.apache.lucene.search.DocIdSetIterator;
@@ -24,72 +22,98 @@ import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.RoaringDocIdSet;
 
-/** Finds the rows that match a filter by scanning them, and caches the matches per segment. The fields in a segment are immutable, so cached results stay valid. They take at most one bit per row and are evicted in LRU order. Thread-safe. */
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the rows that match a filter by scanning them, and caches the matches per segment. The
+ * fields in a segment are immutable, so cached results stay valid. They take at most one bit per
+ * row and are evicted in LRU order. Thread-safe.
+ */
 public final class FilterCache {
 
     private static final int CACHED_FILTERS_MAX = 1_000;
     private static final int HEAP_DIVISOR = 20;
 
-    private static final QueryCachingPolicy ALWAYS = new QueryCachingPolicy() {
-        @Override
-        public void onUse(Query query) {}
-
-        @Override
-        public boolean shouldCache(Query query) {
-            return true;
-        }
-    };
-
-    private final LRUQueryCache cache = new LRUQueryCache(CACHED_FILTERS_MAX, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, _ -> true, 1) {
-        /** Always uses a Roaring bitmap. Lucene would allocate a bit per document, because it does not know in advance how few match. */
-        @Override
-        protected CacheAndCount cacheImpl(BulkScorer scorer, int documents) throws IOException {
-            var selected = new RoaringDocIdSet.Builder(documents);
-            var collector = new LeafCollector() {
+    private static final QueryCachingPolicy ALWAYS =
+            new QueryCachingPolicy() {
                 @Override
-                public void setScorer(Scorable scores) {}
+                public void onUse(Query query) {}
 
                 @Override
-                public void collect(int document) {
-                    selected.add(document);
+                public boolean shouldCache(Query query) {
+                    return true;
                 }
             };
-            scorer.score(collector, null, 0, DocIdSetIterator.NO_MORE_DOCS);
-            RoaringDocIdSet built = selected.build();
-            return new CacheAndCount(built, built.cardinality());
-        }
-    };
+
+    private final LRUQueryCache cache =
+            new LRUQueryCache(
+                    CACHED_FILTERS_MAX,
+                    Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
+                    _ -> true,
+                    1) {
+                /**
+                 * Always uses a Roaring bitmap. Lucene would allocate a bit per document, because
+                 * it does not know in advance how few match.
+                 */
+                @Override
+                protected CacheAndCount cacheImpl(BulkScorer scorer, int documents)
+                        throws IOException {
+                    var selected = new RoaringDocIdSet.Builder(documents);
+                    var collector =
+                            new LeafCollector() {
+                                @Override
+                                public void setScorer(Scorable scores) {}
+
+                                @Override
+                                public void collect(int document) {
+                                    selected.add(document);
+                                }
+                            };
+                    scorer.score(collector, null, 0, DocIdSetIterator.NO_MORE_DOCS);
+                    RoaringDocIdSet built = selected.build();
+                    return new CacheAndCount(built, built.cardinality());
+                }
+            };
 
     /**
-     * Parses the condition and evaluates it for all rows without a cached result. This is CPU-bound, so call it on a compute thread. The caller must keep the view retained.
+     * Parses the condition and evaluates it for all rows without a cached result. This is
+     * CPU-bound, so call it on a compute thread. The caller must keep the view retained.
      *
      * @throws LynseException InvalidArgument if the condition is invalid, or DeadlineExceeded
      */
-    public FilteredRows select(ReadView view, Condition where, Deadline deadline) throws IOException {
+    public FilteredRows select(ReadView view, Condition where, Deadline deadline)
+            throws IOException {
         Filter filter = Filter.of(where);
         List<ViewPart> parts = view.parts();
         var selected = new ArrayList<FixedBitSet>(parts.size());
         for (ViewPart part : parts) {
-            selected.add(switch (part) {
-                case SegmentView segment -> selectInSegment(segment.reader(), filter, deadline);
-                case MemtableView memtable -> selectInMemtable(memtable, filter, deadline);
-            });
+            selected.add(
+                    switch (part) {
+                        case SegmentView segment ->
+                                selectInSegment(segment.reader(), filter, deadline);
+                        case MemtableView memtable -> selectInMemtable(memtable, filter, deadline);
+                    });
         }
         return new FilteredRows(view, List.copyOf(selected));
     }
 
-    private FixedBitSet selectInSegment(LeafReader reader, Filter filter, Deadline deadline) throws IOException {
+    private FixedBitSet selectInSegment(LeafReader reader, Filter filter, Deadline deadline)
+            throws IOException {
         var selected = new FixedBitSet(reader.maxDoc());
         var fields = new FieldsWeight(filter, deadline);
         Weight cached = cache.doCache(fields, ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
-        // Lucene bypasses the cache while another thread writes to it. A second attempt usually hits.
+        // Lucene bypasses the cache while another thread writes to it. A second attempt usually
+        // hits.
         if (fields.wasScorerRequested()) found = cached.scorerSupplier(reader.getContext());
         if (found != null) selected.or(found.get(Long.MAX_VALUE).iterator());
         return selected;
     }
 
-    private static FixedBitSet selectInMemtable(MemtableView memtable, Filter filter, Deadline deadline) throws IOException {
+    private static FixedBitSet selectInMemtable(
+            MemtableView memtable, Filter filter, Deadline deadline) throws IOException {
         var selected = new FixedBitSet(Math.max(1, memtable.size()));
         PartRows rows = memtable.rows();
         Filter.Matcher matcher = filter.matcher(deadline);

@@ -1,14 +1,17 @@
 package io.lynse.engine.filter;
 
 import io.lynse.engine.memtable.ReadView;
-import java.util.List;
+
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * The rows that a read may return: all rows of a view, or those that match a filter.
  *
- * @param selected one bit set of row numbers for each part of the view, in order, or null for all rows. The sets must not be modified.
+ * @param selected one bit set of row numbers for each part of the view, in order, or null for all
+ *     rows. The sets must not be modified.
  */
 public record FilteredRows(ReadView view, @Nullable List<FixedBitSet> selected) {
 
@@ -23,6 +26,8 @@ public record FilteredRows(ReadView view, @Nullable List<FixedBitSet> selected) 
 
     /** Returns the number of selected rows, including those that are deleted in this view. */
     public long size() {
-        return selected == null ? view.counts().rows() : selected.stream().mapToLong(FixedBitSet::cardinality).sum();
+        return selected == null
+                ? view.counts().rows()
+                : selected.stream().mapToLong(FixedBitSet::cardinality).sum();
     }
 }

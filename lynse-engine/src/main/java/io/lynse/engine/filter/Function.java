@@ -1,12 +1,16 @@
 package io.lynse.engine.filter;
 
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** The functions available in filters. A function returns null for an argument of an unsupported type. */
+/**
+ * The functions available in filters. A function returns null for an argument of an unsupported
+ * type.
+ */
 enum Function {
     LOWER(1) {
         @Override
@@ -24,7 +28,9 @@ enum Function {
     LENGTH(1) {
         @Override
         @Nullable Object apply(List<@Nullable Object> values) {
-            return values.getFirst() instanceof String text ? (Object) (long) text.codePointCount(0, text.length()) : null;
+            return values.getFirst() instanceof String text
+                    ? (Object) (long) text.codePointCount(0, text.length())
+                    : null;
         }
     },
     ABS(1) {
@@ -45,7 +51,9 @@ enum Function {
         @Override
         @Nullable Object apply(List<@Nullable Object> values) {
             Object value = values.getFirst();
-            return value instanceof String || value instanceof Number || value instanceof Boolean ? value.toString() : null;
+            return value instanceof String || value instanceof Number || value instanceof Boolean
+                    ? value.toString()
+                    : null;
         }
     },
     /** Truncates the fractional part. */
@@ -53,18 +61,24 @@ enum Function {
         @Override
         @Nullable Object apply(List<@Nullable Object> values) {
             Number number = number(values.getFirst());
-            return number == null ? null : Numbers.narrow(new BigDecimal(number.toString()).toBigInteger());
+            return number == null
+                    ? null
+                    : Numbers.narrow(new BigDecimal(number.toString()).toBigInteger());
         }
     },
     TO_REAL {
         @Override
         @Nullable Object apply(List<@Nullable Object> values) {
             Number number = number(values.getFirst());
-            return number == null || !Double.isFinite(number.doubleValue()) ? null : number.doubleValue();
+            return number == null || !Double.isFinite(number.doubleValue())
+                    ? null
+                    : number.doubleValue();
         }
     };
 
-    /** Whether filters can call the function by name. The other functions implement {@code CAST}. */
+    /**
+     * Whether filters can call the function by name. The other functions implement {@code CAST}.
+     */
     final boolean isCallable;
 
     /** The maximum number of arguments. The minimum is one. */

@@ -2,7 +2,11 @@ package io.lynse.engine.filter;
 
 import java.util.Arrays;
 
-/** A {@code LIKE} pattern. {@code %} matches any sequence of characters, {@code _} matches one character, and a backslash escapes the next character. The worst-case matching time is the text length times the pattern length. */
+/**
+ * A {@code LIKE} pattern. {@code %} matches any sequence of characters, {@code _} matches one
+ * character, and a backslash escapes the next character. The worst-case matching time is the text
+ * length times the pattern length.
+ */
 final class LikePattern {
 
     private static final int ANY_RUN = -1;
@@ -15,12 +19,13 @@ final class LikePattern {
         var parsed = new int[characters.length];
         int count = 0;
         for (int i = 0; i < characters.length; i++) {
-            parsed[count++] = switch (characters[i]) {
-                case '%' -> ANY_RUN;
-                case '_' -> ANY_ONE;
-                case '\\' -> characters[Math.min(++i, characters.length - 1)];
-                default -> characters[i];
-            };
+            parsed[count++] =
+                    switch (characters[i]) {
+                        case '%' -> ANY_RUN;
+                        case '_' -> ANY_ONE;
+                        case '\\' -> characters[Math.min(++i, characters.length - 1)];
+                        default -> characters[i];
+                    };
         }
         tokens = Arrays.copyOf(parsed, count);
     }
@@ -36,7 +41,8 @@ final class LikePattern {
             if (token < tokens.length && tokens[token] == ANY_RUN) {
                 run = token++;
                 runEnd = offset;
-            } else if (token < tokens.length && (tokens[token] == ANY_ONE || tokens[token] == character)) {
+            } else if (token < tokens.length
+                    && (tokens[token] == ANY_ONE || tokens[token] == character)) {
                 token++;
                 offset += Character.charCount(character);
             } else if (run >= 0) { // Backtrack: let the last % consume one more character.

@@ -1,16 +1,21 @@
 package io.lynse.engine.filter;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Arithmetic and comparison for filter numbers: Long, BigInteger outside the long range, and finite Double. Numbers compare by value, regardless of type. */
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/**
+ * Arithmetic and comparison for filter numbers: Long, BigInteger outside the long range, and finite
+ * Double. Numbers compare by value, regardless of type.
+ */
 final class Numbers {
 
     /** Longer integers are parsed as doubles. No field can store them more precisely. */
     private static final int DIGITS_MAX = 40;
 
-    private static final long EXACT_MAX = 1L << 53; // Integers up to this magnitude are exact as doubles.
+    // Integers up to this magnitude are exact as doubles.
+    private static final long EXACT_MAX = 1L << 53;
 
     private Numbers() {}
 
@@ -18,7 +23,9 @@ final class Numbers {
     static @Nullable Number parse(String text) {
         if (!text.chars().allMatch(c -> "0123456789-+.eE".indexOf(c) >= 0)) return null;
         try {
-            if (text.length() <= DIGITS_MAX && text.chars().noneMatch(c -> ".eE".indexOf(c) >= 0)) return narrow(new BigInteger(text));
+            if (text.length() <= DIGITS_MAX && text.chars().noneMatch(c -> ".eE".indexOf(c) >= 0)) {
+                return narrow(new BigInteger(text));
+            }
             double value = Double.parseDouble(text);
             return Double.isFinite(value) ? value : null;
         } catch (NumberFormatException notANumber) {
@@ -40,7 +47,10 @@ final class Numbers {
         return exact(a).compareTo(exact(b));
     }
 
-    /** Normalizes a value so that numerically equal numbers are equal keys. Other values are returned unchanged. */
+    /**
+     * Normalizes a value so that numerically equal numbers are equal keys. Other values are
+     * returned unchanged.
+     */
     static Object key(Object value) {
         if (!(value instanceof Double real)) return value;
         if (real != Math.rint(real)) return real;
@@ -48,15 +58,21 @@ final class Numbers {
     }
 
     static Number plus(Number a, Number b) {
-        return isIntegral(a, b) ? narrow(integer(a).add(integer(b))) : (Number) (a.doubleValue() + b.doubleValue());
+        return isIntegral(a, b)
+                ? narrow(integer(a).add(integer(b)))
+                : (Number) (a.doubleValue() + b.doubleValue());
     }
 
     static Number minus(Number a, Number b) {
-        return isIntegral(a, b) ? narrow(integer(a).subtract(integer(b))) : (Number) (a.doubleValue() - b.doubleValue());
+        return isIntegral(a, b)
+                ? narrow(integer(a).subtract(integer(b)))
+                : (Number) (a.doubleValue() - b.doubleValue());
     }
 
     static Number times(Number a, Number b) {
-        return isIntegral(a, b) ? narrow(integer(a).multiply(integer(b))) : (Number) (a.doubleValue() * b.doubleValue());
+        return isIntegral(a, b)
+                ? narrow(integer(a).multiply(integer(b)))
+                : (Number) (a.doubleValue() * b.doubleValue());
     }
 
     private static boolean isIntegral(Number a, Number b) {
@@ -64,7 +80,8 @@ final class Numbers {
     }
 
     private static boolean isExact(Number number) {
-        return number instanceof Double || number instanceof Long value && value >= -EXACT_MAX && value <= EXACT_MAX;
+        return number instanceof Double
+                || number instanceof Long value && value >= -EXACT_MAX && value <= EXACT_MAX;
     }
 
     private static BigInteger integer(Number number) {
@@ -72,6 +89,8 @@ final class Numbers {
     }
 
     private static BigDecimal exact(Number number) {
-        return number instanceof Double real ? new BigDecimal(real) : new BigDecimal(integer(number));
+        return number instanceof Double real
+                ? new BigDecimal(real)
+                : new BigDecimal(integer(number));
     }
 }

@@ -8,7 +8,9 @@ public enum FlushPhase {
     WRITTEN,
     /** The new segments are open, but their overlay is not resolved yet. */
     OPENED,
-    /** The active memtable's overlay on the new segments is resolved, except for the latest entries. */
+    /**
+     * The active memtable's overlay on the new segments is resolved, except for the latest entries.
+     */
     OVERLAY_RESOLVED,
     /** Views contain the new segments instead of the frozen memtable. */
     SWAPPED

@@ -4,9 +4,9 @@ import io.lynse.engine.memtable.ChunkPool;
 import io.lynse.storage.resource.TaskPool;
 
 /**
- * The flush threads and the memtable memory that the engines of a process share. If the budget is exhausted, a write to
- * one engine flushes the largest memtables of any engine. Engines apply entries concurrently, so each of them can exceed
- * the budget by one entry.
+ * The flush threads and the memtable memory that the engines of a process share. If the budget is
+ * exhausted, a write to one engine flushes the largest memtables of any engine. Engines apply
+ * entries concurrently, so each of them can exceed the budget by one entry.
  */
 public final class FlushResources implements AutoCloseable {
 
@@ -15,11 +15,15 @@ public final class FlushResources implements AutoCloseable {
     final TaskPool threads;
 
     /**
-     * @param limits           determine how much free memory is kept for reuse
+     * @param limits determine how much free memory is kept for reuse
      * @param memtableBytesMax the budget for all memtables together
-     * @param observer         is notified when a write waits for the budget
+     * @param observer is notified when a write waits for the budget
      */
-    public FlushResources(FlushThresholds limits, long memtableBytesMax, int threadCount, FlushObserver observer) {
+    public FlushResources(
+            FlushThresholds limits,
+            long memtableBytesMax,
+            int threadCount,
+            FlushObserver observer) {
         budget = new MemtableBudget(memtableBytesMax, observer);
         chunks = new ChunkPool(Math.min(memtableBytesMax, 3 * limits.bytes()));
         threads = TaskPool.fixed("lynse-fold", threadCount);

@@ -2,12 +2,13 @@ package io.lynse.engine.flush;
 
 import io.lynse.engine.memtable.ChunkPool;
 import io.lynse.storage.resource.TaskGroup;
+
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Schedules the memtable flushes of one engine on the shared {@link FlushResources}. Each collection has at most one
- * queued flush and one timer.
+ * Schedules the memtable flushes of one engine on the shared {@link FlushResources}. Each
+ * collection has at most one queued flush and one timer.
  */
 public final class FlushScheduler implements AutoCloseable {
 
@@ -21,16 +22,29 @@ public final class FlushScheduler implements AutoCloseable {
     private volatile BooleanSupplier diskFull = () -> false;
 
     /** Uses shared resources, which stay open when this is closed. */
-    public FlushScheduler(FlushThresholds thresholds, FlushResources resources, FlushObserver observer) {
+    public FlushScheduler(
+            FlushThresholds thresholds, FlushResources resources, FlushObserver observer) {
         this(thresholds, resources, false, observer);
     }
 
     /** Uses private threads and a private memtable budget. */
-    public FlushScheduler(FlushThresholds thresholds, long memtableBytesMax, int threadCount, FlushObserver observer) {
-        this(thresholds, new FlushResources(thresholds, memtableBytesMax, threadCount, observer), true, observer);
+    public FlushScheduler(
+            FlushThresholds thresholds,
+            long memtableBytesMax,
+            int threadCount,
+            FlushObserver observer) {
+        this(
+                thresholds,
+                new FlushResources(thresholds, memtableBytesMax, threadCount, observer),
+                true,
+                observer);
     }
 
-    private FlushScheduler(FlushThresholds thresholds, FlushResources resources, boolean ownsResources, FlushObserver observer) {
+    private FlushScheduler(
+            FlushThresholds thresholds,
+            FlushResources resources,
+            boolean ownsResources,
+            FlushObserver observer) {
         this.thresholds = thresholds;
         this.resources = resources;
         this.ownsResources = ownsResources;
@@ -54,24 +68,38 @@ public final class FlushScheduler implements AutoCloseable {
         return observer;
     }
 
-    /** Postpones flushes while the condition is true. A flush on a full disk would fail its collection, and unflushed rows are safe in the log. */
+    /**
+     * Postpones flushes while the condition is true. A flush on a full disk would fail its
+     * collection, and unflushed rows are safe in the log.
+     */
     public void pauseWhile(BooleanSupplier diskFull) {
         this.diskFull = diskFull;
     }
 
-    /** Queues a flush. Does nothing once the engine is closing, because its last checkpoint flushes everything. */
+    /**
+     * Queues a flush. Does nothing once the engine is closing, because its last checkpoint flushes
+     * everything.
+     */
     public void submit(Runnable flush) {
-        tasks.execute(() -> {
-            if (diskFull.getAsBoolean()) tasks.schedule(() -> submit(flush), Duration.ofMillis(DISK_FULL_RETRY_MILLIS));
-            else flush.run();
-        });
+        tasks.execute(
+                () -> {
+                    if (diskFull.getAsBoolean()) {
+                        tasks.schedule(
+                                () -> submit(flush), Duration.ofMillis(DISK_FULL_RETRY_MILLIS));
+                    } else {
+                        flush.run();
+                    }
+                });
     }
 
     public void submitAfterDelay(Runnable flush) {
         tasks.schedule(() -> submit(flush), thresholds.delay());
     }
 
-    /** Stops starting new flushes. Running flushes finish on their own or when their collection closes. */
+    /**
+     * Stops starting new flushes. Running flushes finish on their own or when their collection
+     * closes.
+     */
     @Override
     public void close() {
         tasks.close();

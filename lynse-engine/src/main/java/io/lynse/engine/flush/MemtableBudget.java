@@ -8,9 +8,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits the total size of all memtables on a node. A write that would exceed the limit requests a flush of the largest memtables and waits. A write that is larger than the limit is admitted when all memtables are empty.
+ * Limits the total size of all memtables on a node. A write that would exceed the limit requests a
+ * flush of the largest memtables and waits. A write that is larger than the limit is admitted when
+ * all memtables are empty.
  *
- * <p>Only unflushed rows count. Memory that a read still references after a flush does not, because reads have their own limits and must never block writes.
+ * <p>Only unflushed rows count. Memory that a read still references after a flush does not, because
+ * reads have their own limits and must never block writes.
  */
 public final class MemtableBudget {
 
@@ -50,7 +53,8 @@ public final class MemtableBudget {
     public void report(Holder holder, long bytes) {
         lock.lock();
         try {
-            Long before = bytes == 0 ? bytesByHolder.remove(holder) : bytesByHolder.put(holder, bytes);
+            Long before =
+                    bytes == 0 ? bytesByHolder.remove(holder) : bytesByHolder.put(holder, bytes);
             long delta = bytes - (before == null ? 0 : before);
             used += delta;
             if (delta < 0) {
@@ -62,7 +66,10 @@ public final class MemtableBudget {
         }
     }
 
-    /** Blocks until the bytes fit in the budget. Call without any collection lock, because flushes need those locks. */
+    /**
+     * Blocks until the bytes fit in the budget. Call without any collection lock, because flushes
+     * need those locks.
+     */
     public void awaitCapacity(long bytes) {
         while (true) {
             List<Holder> toFlush;
@@ -93,9 +100,10 @@ public final class MemtableBudget {
     /** Returns the holders whose size is at least the average. The result is never empty. */
     private List<Holder> largest() {
         var largest = new ArrayList<Holder>();
-        bytesByHolder.forEach((holder, bytes) -> {
-            if (bytes >= used / bytesByHolder.size()) largest.add(holder);
-        });
+        bytesByHolder.forEach(
+                (holder, bytes) -> {
+                    if (bytes >= used / bytesByHolder.size()) largest.add(holder);
+                });
         return largest;
     }
 }

@@ -2,7 +2,11 @@ package io.lynse.engine.index;
 
 import io.lynse.model.index.Metric;
 
-/** The reference implementations of the metrics, in float64. They define the scores that searches return. The fast scans only select the candidates that are scored here. All functions are pure and require two vectors of equal length with finite components. */
+/**
+ * The reference implementations of the metrics, in float64. They define the scores that searches
+ * return. The fast scans only select the candidates that are scored here. All functions are pure
+ * and require two vectors of equal length with finite components.
+ */
 public final class Distances {
 
     /** The mean radius of the Earth in metres (IUGG). */
@@ -12,7 +16,9 @@ public final class Distances {
 
     private Distances() {}
 
-    /** Computes the score of two vectors under one metric. Returns NaN if the score is undefined. */
+    /**
+     * Computes the score of two vectors under one metric. Returns NaN if the score is undefined.
+     */
     @FunctionalInterface
     public interface Distance {
         double between(float[] a, float[] b);
@@ -65,10 +71,12 @@ public final class Distances {
     }
 
     /**
-     * Returns the cosine distance, from 0 to 2, given the inner product and the squared norms of two vectors. Equal
-     * vectors get exactly 0. For other parallel vectors, rounding can push the quotient beyond 1, so it is clamped.
+     * Returns the cosine distance, from 0 to 2, given the inner product and the squared norms of
+     * two vectors. Equal vectors get exactly 0. For other parallel vectors, rounding can push the
+     * quotient beyond 1, so it is clamped.
      */
-    public static double cosineDistance(double innerProduct, double squaredNormA, double squaredNormB) {
+    public static double cosineDistance(
+            double innerProduct, double squaredNormA, double squaredNormB) {
         double squares = squaredNormA * squaredNormB;
         return squares == 0 ? 1 : Math.clamp(1 - innerProduct / Math.sqrt(squares), 0, 2);
     }
@@ -115,7 +123,9 @@ public final class Distances {
 
     static double chebyshev(float[] a, float[] b) {
         double largest = 0;
-        for (int i = 0; i < a.length; i++) largest = Math.max(largest, Math.abs((double) a[i] - b[i]));
+        for (int i = 0; i < a.length; i++) {
+            largest = Math.max(largest, Math.abs((double) a[i] - b[i]));
+        }
         return largest;
     }
 
@@ -129,7 +139,10 @@ public final class Distances {
         return sum;
     }
 
-    /** Returns the Bray-Curtis dissimilarity, treating 0/0 as 0. With negative components, the result is unbounded and can be infinite. */
+    /**
+     * Returns the Bray-Curtis dissimilarity, treating 0/0 as 0. With negative components, the
+     * result is unbounded and can be infinite.
+     */
     static double brayCurtis(float[] a, float[] b) {
         double differences = 0;
         double sums = 0;
@@ -140,13 +153,20 @@ public final class Distances {
         return differences == 0 && sums == 0 ? 0 : differences / sums;
     }
 
-    /** Returns the great-circle distance in metres between two [longitude, latitude] points in degrees. Returns NaN if a coordinate is out of range or the dimension is not 2. */
+    /**
+     * Returns the great-circle distance in metres between two [longitude, latitude] points in
+     * degrees. Returns NaN if a coordinate is out of range or the dimension is not 2.
+     */
     static double haversine(float[] a, float[] b) {
         if (a.length != 2 || !isValidCoordinate(a) || !isValidCoordinate(b)) return Double.NaN;
         double latitudes = Math.sin(Math.toRadians((double) b[1] - a[1]) / 2);
         double longitudes = Math.sin(Math.toRadians((double) b[0] - a[0]) / 2);
-        double chord = latitudes * latitudes
-                + Math.cos(Math.toRadians(a[1])) * Math.cos(Math.toRadians(b[1])) * longitudes * longitudes;
+        double chord =
+                latitudes * latitudes
+                        + Math.cos(Math.toRadians(a[1]))
+                                * Math.cos(Math.toRadians(b[1]))
+                                * longitudes
+                                * longitudes;
         return 2 * EARTH_RADIUS_METRES * Math.asin(Math.sqrt(Math.min(1, chord)));
     }
 
@@ -171,7 +191,10 @@ public final class Distances {
         return cosineDistance(products, squaresA, squaresB);
     }
 
-    /** Returns the Hellinger distance of the vectors normalized to sum to 1. The result is 1 if either vector is zero, and NaN if a component is negative. */
+    /**
+     * Returns the Hellinger distance of the vectors normalized to sum to 1. The result is 1 if
+     * either vector is zero, and NaN if a component is negative.
+     */
     static double hellinger(float[] a, float[] b) {
         if (hasNegative(a) || hasNegative(b)) return Double.NaN;
         double sumA = sum(a);
@@ -182,7 +205,10 @@ public final class Distances {
         return Math.sqrt(Math.max(0, 1 - shared));
     }
 
-    /** Returns the earth mover's distance for ordered bins at unit spacing, without normalization. This is the sum of the absolute differences of the cumulative sums. */
+    /**
+     * Returns the earth mover's distance for ordered bins at unit spacing, without normalization.
+     * This is the sum of the absolute differences of the cumulative sums.
+     */
     static double wasserstein(float[] a, float[] b) {
         double running = 0;
         double moved = 0;
@@ -193,7 +219,11 @@ public final class Distances {
         return moved;
     }
 
-    /** Returns the square root of the Jensen-Shannon divergence (natural logarithm) of the vectors normalized to sum to 1. A zero vector counts as disjoint from every vector. The result is NaN if a component is negative. */
+    /**
+     * Returns the square root of the Jensen-Shannon divergence (natural logarithm) of the vectors
+     * normalized to sum to 1. A zero vector counts as disjoint from every vector. The result is NaN
+     * if a component is negative.
+     */
     static double jensenShannon(float[] a, float[] b) {
         if (hasNegative(a) || hasNegative(b)) return Double.NaN;
         double sumA = sum(a);

@@ -4,7 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 
-/** A pool of fixed-size off-heap chunks for memtable vectors. Chunks are reused, because faulting in new pages costs more than copying the vectors. Chunks beyond the pool's capacity are freed immediately. The garbage collector does not see their size, so a bulk load could otherwise accumulate gigabytes and cause an OutOfMemoryError. Thread-safe. */
+/**
+ * A pool of fixed-size off-heap chunks for memtable vectors. Chunks are reused, because faulting in
+ * new pages costs more than copying the vectors. Chunks beyond the pool's capacity are freed
+ * immediately. The garbage collector does not see their size, so a bulk load could otherwise
+ * accumulate gigabytes and cause an OutOfMemoryError. Thread-safe.
+ */
 public final class ChunkPool implements AutoCloseable {
 
     static final int CHUNK_BYTES = 1 << 20;
@@ -14,7 +19,9 @@ public final class ChunkPool implements AutoCloseable {
     private final ArrayDeque<Chunk> free = new ArrayDeque<>();
     private int idleMax;
 
-    /** @param idleBytesMax the maximum total size of idle chunks */
+    /**
+     * @param idleBytesMax the maximum total size of idle chunks
+     */
     public ChunkPool(long idleBytesMax) {
         idleMax = (int) Math.min(Integer.MAX_VALUE, idleBytesMax / CHUNK_BYTES);
     }
@@ -50,7 +57,10 @@ public final class ChunkPool implements AutoCloseable {
         free.clear();
     }
 
-    /** Allocates unpooled off-heap memory, such as less than a chunk for a small memtable. The garbage collector frees it. */
+    /**
+     * Allocates unpooled off-heap memory, such as less than a chunk for a small memtable. The
+     * garbage collector frees it.
+     */
     static MemorySegment allocate(long bytes) {
         return Arena.ofAuto().allocate(bytes, ALIGNMENT);
     }

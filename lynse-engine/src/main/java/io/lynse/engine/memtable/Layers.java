@@ -1,13 +1,17 @@
 package io.lynse.engine.memtable;
 
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
- * The layers of a collection between two flush steps: the Lucene segments, the frozen memtable that is being flushed, and the active memtable that receives writes. Thousands of views share one instance, so retaining a view is a single increment. RocksDB calls this a SuperVersion.
+ * The layers of a collection between two flush steps: the Lucene segments, the frozen memtable that
+ * is being flushed, and the active memtable that receives writes. Thousands of views share one
+ * instance, so retaining a view is a single increment. RocksDB calls this a SuperVersion.
  *
- * <p>The segment files and memtable memory stay alive while the reference count is positive. The creator holds one reference until it publishes the next instance.
+ * <p>The segment files and memtable memory stay alive while the reference count is positive. The
+ * creator holds one reference until it publishes the next instance.
  */
 public final class Layers {
 
@@ -18,7 +22,11 @@ public final class Layers {
     private final AtomicInteger refCount = new AtomicInteger(1);
 
     /** Takes ownership of the caller's reference to the reader. */
-    private Layers(SegmentSet segments, @Nullable Layer frozen, @Nullable Memtable active, @Nullable Overlay overlay) {
+    private Layers(
+            SegmentSet segments,
+            @Nullable Layer frozen,
+            @Nullable Memtable active,
+            @Nullable Overlay overlay) {
         this.segments = segments;
         this.frozen = frozen;
         this.active = active;
@@ -27,7 +35,9 @@ public final class Layers {
         if (active != null) active.retain();
     }
 
-    /** Creates layers without any memtable. Takes ownership of the caller's reference to the reader. */
+    /**
+     * Creates layers without any memtable. Takes ownership of the caller's reference to the reader.
+     */
     public static Layers of(SegmentSet segments) {
         return new Layers(segments, null, null, null);
     }
@@ -35,19 +45,28 @@ public final class Layers {
     /** Returns new layers with the given empty memtable as the active one. */
     public Layers withActive(Memtable active) {
         segments.reader().incRef();
-        return new Layers(segments, frozen, active, new Overlay(segments, frozen == null ? 0 : frozen.rows().slots()));
+        return new Layers(
+                segments,
+                frozen,
+                active,
+                new Overlay(segments, frozen == null ? 0 : frozen.rows().slots()));
     }
 
     /** Returns new layers in which the active memtable is frozen and {@code next} is active. */
     public Layers frozen(Memtable next) {
-        if (frozen != null || active == null || overlay == null) throw new IllegalStateException("cannot freeze: a memtable is already frozen, or none is active");
+        if (frozen != null || active == null || overlay == null) {
+            throw new IllegalStateException(
+                    "cannot freeze: a memtable is already frozen, or none is active");
+        }
         segments.reader().incRef();
         var frozenLayer = new Layer(active.snapshot(), overlay);
-        return new Layers(segments, frozenLayer, next, new Overlay(segments, frozenLayer.rows().slots()));
+        return new Layers(
+                segments, frozenLayer, next, new Overlay(segments, frozenLayer.rows().slots()));
     }
 
     /**
-     * Returns new layers in which the flushed segments replace the frozen memtable. Takes ownership of the caller's reference to the reader.
+     * Returns new layers in which the flushed segments replace the frozen memtable. Takes ownership
+     * of the caller's reference to the reader.
      *
      * @param newOverlay the active memtable's overlay on the new segments
      */

@@ -3,7 +3,7 @@ package io.lynse.engine.memtable;
 import io.lynse.engine.index.MappedVectors;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
-import java.io.IOException;
+
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.LeafReader;
@@ -13,7 +13,12 @@ import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
-/** One segment of a Lucene reader, without any memtable changes applied. Every document has a vector, so document ids and vector ordinals are equal. Thread-safe. */
+import java.io.IOException;
+
+/**
+ * One segment of a Lucene reader, without any memtable changes applied. Every document has a
+ * vector, so document ids and vector ordinals are equal. Thread-safe.
+ */
 public final class LuceneSegment {
 
     private final LeafReader reader;
@@ -23,7 +28,11 @@ public final class LuceneSegment {
     private final SegmentNorms norms;
 
     private LuceneSegment(
-            LeafReader reader, @Nullable Bits stored, @Nullable FixedBitSet tombstones, MappedVectors vectors, SegmentNorms norms) {
+            LeafReader reader,
+            @Nullable Bits stored,
+            @Nullable FixedBitSet tombstones,
+            MappedVectors vectors,
+            SegmentNorms norms) {
         this.reader = reader;
         this.stored = stored;
         this.tombstones = tombstones;
@@ -31,17 +40,32 @@ public final class LuceneSegment {
         this.norms = norms;
     }
 
-    /** @param norms the norms from an earlier reader of the same segment, or null if there is none */
-    static LuceneSegment of(LeafReader reader, int dimension, ElementType elements, @Nullable SegmentNorms norms) throws IOException {
+    /**
+     * @param norms the norms from an earlier reader of the same segment, or null if there is none
+     */
+    static LuceneSegment of(
+            LeafReader reader, int dimension, ElementType elements, @Nullable SegmentNorms norms)
+            throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
         if (values == null || values.size() != reader.maxDoc() || values.dimension() != dimension) {
-            throw new CorruptIndexException("not every row has a vector of dimension " + dimension, reader.toString());
+            throw new CorruptIndexException(
+                    "not every row has a vector of dimension " + dimension, reader.toString());
         }
         var mapped = MappedVectors.of(values);
         if (mapped.elements() != elements) {
-            throw new CorruptIndexException("the segment stores " + mapped.elements().text() + " vectors, but the collection uses " + elements.text(), reader.toString());
+            throw new CorruptIndexException(
+                    "the segment stores "
+                            + mapped.elements().text()
+                            + " vectors, but the collection uses "
+                            + elements.text(),
+                    reader.toString());
         }
-        return new LuceneSegment(reader, reader.getLiveDocs(), tombstones(reader), mapped, norms == null ? new SegmentNorms() : norms);
+        return new LuceneSegment(
+                reader,
+                reader.getLiveDocs(),
+                tombstones(reader),
+                mapped,
+                norms == null ? new SegmentNorms() : norms);
     }
 
     public LeafReader reader() {
@@ -83,7 +107,9 @@ public final class LuceneSegment {
 
     FloatVectorValues vectorValues() throws IOException {
         FloatVectorValues values = reader.getFloatVectorValues(RowDocument.VECTOR);
-        if (values == null) throw new CorruptIndexException("the segment has no vector field", reader.toString());
+        if (values == null) {
+            throw new CorruptIndexException("the segment has no vector field", reader.toString());
+        }
         return values;
     }
 
@@ -96,8 +122,12 @@ public final class LuceneSegment {
         if (tombstoneValues == null) return null;
         Bits stored = reader.getLiveDocs();
         var tombstones = new FixedBitSet(reader.maxDoc());
-        for (int doc = tombstoneValues.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = tombstoneValues.nextDoc()) {
-            if (tombstoneValues.longValue() == 1 && (stored == null || stored.get(doc))) tombstones.set(doc);
+        for (int doc = tombstoneValues.nextDoc();
+                doc != DocIdSetIterator.NO_MORE_DOCS;
+                doc = tombstoneValues.nextDoc()) {
+            if (tombstoneValues.longValue() == 1 && (stored == null || stored.get(doc))) {
+                tombstones.set(doc);
+            }
         }
         return tombstones;
     }

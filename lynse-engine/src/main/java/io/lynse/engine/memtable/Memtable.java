@@ -4,62 +4,109 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The applied changes of one collection that have not been flushed to Lucene. A <em>slot</em> represents a row id, and a <em>version</em> represents one change to that row. Both are stored in append-only columns.
+ * The applied changes of one collection that have not been flushed to Lucene. A <em>slot</em>
+ * represents a row id, and a <em>version</em> represents one change to that row. Both are stored in
+ * append-only columns.
  *
- * <p><b>Lock-free reads.</b> A reader sees the first n versions. Version i is the current version of its slot if i &lt; n and the version that superseded it, if any, is at least n. Existing data never changes, except in the columns {@code latest} and {@code supersededBy}. Any newer value in those is at least n, so the reader ignores it. A full column is copied to a larger array, and the old array still has everything that its readers need. A {@link MemtableSnapshot} is therefore only a few references and counts, and one is created for every applied entry. The volatile write that publishes the view makes all earlier writes visible.
+ * <p><b>Lock-free reads.</b> A reader sees the first n versions. Version i is the current version
+ * of its slot if i &lt; n and the version that superseded it, if any, is at least n. Existing data
+ * never changes, except in the columns {@code latest} and {@code supersededBy}. Any newer value in
+ * those is at least n, so the reader ignores it. A full column is copied to a larger array, and the
+ * old array still has everything that its readers need. A {@link MemtableSnapshot} is therefore
+ * only a few references and counts, and one is created for every applied entry. The volatile write
+ * that publishes the view makes all earlier writes visible.
  *
  * <p>A single thread writes, under the collection lock.
  */
 public final class Memtable {
 
-    /** The vector number of a tombstone-only version, whose vector and fields are in a lower layer. */
+    /**
+     * The vector number of a tombstone-only version, whose vector and fields are in a lower layer.
+     */
     static final int NO_VECTOR = -1;
 
     static final int NOT_SUPERSEDED = Integer.MAX_VALUE;
 
     private static final byte[] NO_FIELDS = new byte[0];
     private static final int INITIAL_CAPACITY = 64;
-    private static final int ROW_BYTES = 100; // The approximate size of a row in the columns and the map.
+    // The approximate size of a row in the columns and the map.
+    private static final int ROW_BYTES = 100;
 
-    /** The weight of a heap byte relative to an off-heap byte. The limits are sized for off-heap memory, which is more plentiful. With this weight and the default budget, memtables use at most a quarter of even a small heap. */
-    private static final long HEAP_WEIGHT = Math.max(1, (1L << 30) / Runtime.getRuntime().maxMemory());
+    /**
+     * The weight of a heap byte relative to an off-heap byte. The limits are sized for off-heap
+     * memory, which is more plentiful. With this weight and the default budget, memtables use at
+     * most a quarter of even a small heap.
+     */
+    private static final long HEAP_WEIGHT =
+            Math.max(1, (1L << 30) / Runtime.getRuntime().maxMemory());
 
     /** The columns that are indexed by slot. */
     record Slots(
-            boolean[] existsBelow, long[] ints, @Nullable String[] texts, long[] clocks, int[] places, int[] first, int[] latest) {
+            boolean[] existsBelow,
+            long[] ints,
+            @Nullable String[] texts,
+            long[] clocks,
+            int[] places,
+            int[] first,
+            int[] latest) {
 
         static Slots of(int size) {
             return new Slots(
-                    new boolean[size], new long[size], new String[size], new long[size], new int[size], new int[size], new int[size]);
+                    new boolean[size],
+                    new long[size],
+                    new String[size],
+                    new long[size],
+                    new int[size],
+                    new int[size],
+                    new int[size]);
         }
 
         Slots grown() {
             int size = 2 * first.length;
             return new Slots(
-                    Arrays.copyOf(existsBelow, size), Arrays.copyOf(ints, size), Arrays.copyOf(texts, size), Arrays.copyOf(clocks, size),
-                    Arrays.copyOf(places, size), Arrays.copyOf(first, size), Arrays.copyOf(latest, size));
+                    Arrays.copyOf(existsBelow, size),
+                    Arrays.copyOf(ints, size),
+                    Arrays.copyOf(texts, size),
+                    Arrays.copyOf(clocks, size),
+                    Arrays.copyOf(places, size),
+                    Arrays.copyOf(first, size),
+                    Arrays.copyOf(latest, size));
         }
     }
 
-    /** The columns that are indexed by version. The exception is {@code owners}, which maps a vector number to its slot. */
-    record Versions(int[] vectors, boolean[] deleted, byte[][] fields, int[] supersededBy, int[] owners) {
+    /**
+     * The columns that are indexed by version. The exception is {@code owners}, which maps a vector
+     * number to its slot.
+     */
+    record Versions(
+            int[] vectors, boolean[] deleted, byte[][] fields, int[] supersededBy, int[] owners) {
 
         static Versions of(int size) {
-            return new Versions(new int[size], new boolean[size], new byte[size][], new int[size], new int[size]);
+            return new Versions(
+                    new int[size],
+                    new boolean[size],
+                    new byte[size][],
+                    new int[size],
+                    new int[size]);
         }
 
         Versions grown() {
             int size = 2 * vectors.length;
             return new Versions(
-                    Arrays.copyOf(vectors, size), Arrays.copyOf(deleted, size), Arrays.copyOf(fields, size),
-                    Arrays.copyOf(supersededBy, size), Arrays.copyOf(owners, size));
+                    Arrays.copyOf(vectors, size),
+                    Arrays.copyOf(deleted, size),
+                    Arrays.copyOf(fields, size),
+                    Arrays.copyOf(supersededBy, size),
+                    Arrays.copyOf(owners, size));
         }
     }
 
@@ -74,12 +121,17 @@ public final class Memtable {
     private int versionCount;
     private long fieldBytes;
 
-    /** @param elements the storage type of the vectors, which is the same as in the segments */
+    /**
+     * @param elements the storage type of the vectors, which is the same as in the segments
+     */
     public Memtable(ChunkPool pool, int dimension, ElementType elements) {
         chunks = new VectorChunks(pool, dimension, elements);
     }
 
-    /** Returns the number of versions. This is an upper bound for the rows that a flush writes or a search scans. */
+    /**
+     * Returns the number of versions. This is an upper bound for the rows that a flush writes or a
+     * search scans.
+     */
     public int size() {
         return versionCount;
     }
@@ -94,11 +146,15 @@ public final class Memtable {
      *
      * @param fieldBytes the total size of their fields
      */
-    public static long estimateBytes(int rows, int dimension, ElementType elements, long fieldBytes) {
-        return (long) rows * dimension * elements.bytes() + HEAP_WEIGHT * (fieldBytes + (long) rows * ROW_BYTES);
+    public static long estimateBytes(
+            int rows, int dimension, ElementType elements, long fieldBytes) {
+        return (long) rows * dimension * elements.bytes()
+                + HEAP_WEIGHT * (fieldBytes + (long) rows * ROW_BYTES);
     }
 
-    /** Returns the number of row comparisons that searches have made in this memtable. Thread-safe. */
+    /**
+     * Returns the number of row comparisons that searches have made in this memtable. Thread-safe.
+     */
     public long scanned() {
         return scanned.sum();
     }
@@ -106,7 +162,16 @@ public final class Memtable {
     /** Returns a snapshot of the current state. The writer also reads through snapshots. */
     public MemtableSnapshot snapshot() {
         return new MemtableSnapshot(
-                this, map.reader(), slots, versions, chunks.chunks(), chunks.elements(), chunks.rowsPerChunk(), slotCount, versionCount, chunks.rows());
+                this,
+                map.reader(),
+                slots,
+                versions,
+                chunks.chunks(),
+                chunks.elements(),
+                chunks.rowsPerChunk(),
+                slotCount,
+                versionCount,
+                chunks.rows());
     }
 
     /** Returns the slot of an id, or {@link MemtableSnapshot#ABSENT}. */
@@ -119,14 +184,17 @@ public final class Memtable {
         return versions.deleted[slots.latest[slot]];
     }
 
-    /** Returns the LDBF1 fields of the slot's current version, or null if they are in a lower layer. */
+    /**
+     * Returns the LDBF1 fields of the slot's current version, or null if they are in a lower layer.
+     */
     public byte @Nullable [] fields(int slot) {
         int version = slots.latest[slot];
         return versions.vectors[version] == NO_VECTOR ? null : versions.fields[version];
     }
 
     /**
-     * Opens a slot for an id that has none. The caller must call {@link #write} or {@link #setTombstone} before publishing a view.
+     * Opens a slot for an id that has none. The caller must call {@link #write} or {@link
+     * #setTombstone} before publishing a view.
      *
      * @param existsBelow whether the row exists in Lucene or in the frozen memtable
      * @return the new slot
@@ -138,7 +206,8 @@ public final class Memtable {
         slots.clocks[slot] = clock;
         slots.places[slot] = place;
         slots.first[slot] = versionCount;
-        if (ids instanceof Ids.Mixed mixed && mixed.get(row) instanceof RowId.TextId(String value)) {
+        if (ids instanceof Ids.Mixed mixed
+                && mixed.get(row) instanceof RowId.TextId(String value)) {
             slots.texts[slot] = value;
             map.put(value, slot);
         } else {
@@ -165,7 +234,11 @@ public final class Memtable {
     public void setTombstone(int slot, boolean tombstone) {
         boolean first = slots.first[slot] == versionCount;
         int previous = slots.latest[slot];
-        addVersion(slot, first ? NO_VECTOR : versions.vectors[previous], tombstone, first ? NO_FIELDS : versions.fields[previous]);
+        addVersion(
+                slot,
+                first ? NO_VECTOR : versions.vectors[previous],
+                tombstone,
+                first ? NO_FIELDS : versions.fields[previous]);
     }
 
     MemtableNorms norms() {

@@ -1,28 +1,42 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowDocument;
-import java.io.IOException;
+
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.util.BytesRef;
 
-/** Writes a memtable to Lucene in bulk. Each id has one slot, so a row is written once however often it changed, and slot order does not matter. New rows are plain additions. Only ids that already exist in Lucene incur a deletion. */
+import java.io.IOException;
+
+/**
+ * Writes a memtable to Lucene in bulk. Each id has one slot, so a row is written once however often
+ * it changed, and slot order does not matter. New rows are plain additions. Only ids that already
+ * exist in Lucene incur a deletion.
+ */
 public final class MemtableFlush {
 
     private MemtableFlush() {}
 
-    /** Writes all rows. After a failure, some rows may have been written, so the writer must not be used again. */
-    public static void writeTo(IndexWriter writer, MemtableSnapshot memtable, RowDocument document) throws IOException {
+    /**
+     * Writes all rows. After a failure, some rows may have been written, so the writer must not be
+     * used again.
+     */
+    public static void writeTo(IndexWriter writer, MemtableSnapshot memtable, RowDocument document)
+            throws IOException {
         for (int slot = 0; slot < memtable.slots(); slot++) {
-            BytesRef key = memtable.isText(slot) ? memtable.key(slot) : document.key(memtable.intId(slot));
+            BytesRef key =
+                    memtable.isText(slot) ? memtable.key(slot) : document.key(memtable.intId(slot));
             int version = memtable.currentVersion(slot);
             if (memtable.isTombstoneOnly(version)) {
                 // updateNumericDocValue would reject a field that no document has yet.
                 writer.updateDocValues(
-                        RowDocument.term(key), new NumericDocValuesField(RowDocument.DELETED, memtable.isDeleted(version) ? 1 : 0));
+                        RowDocument.term(key),
+                        new NumericDocValuesField(
+                                RowDocument.DELETED, memtable.isDeleted(version) ? 1 : 0));
             } else if (memtable.existsBelow(slot)) {
-                writer.updateDocument(RowDocument.term(key), document(memtable, slot, version, key, document));
+                writer.updateDocument(
+                        RowDocument.term(key), document(memtable, slot, version, key, document));
             } else {
                 writer.addDocument(document(memtable, slot, version, key, document));
             }
@@ -32,6 +46,11 @@ public final class MemtableFlush {
     private static Iterable<? extends IndexableField> document(
             MemtableSnapshot memtable, int slot, int version, BytesRef key, RowDocument document) {
         memtable.copyVector(version, document.vector());
-        return document.of(key, memtable.fields(version), memtable.clock(slot), memtable.place(slot), memtable.isDeleted(version));
+        return document.of(
+                key,
+                memtable.fields(version),
+                memtable.clock(slot),
+                memtable.place(slot),
+                memtable.isDeleted(version));
     }
 }

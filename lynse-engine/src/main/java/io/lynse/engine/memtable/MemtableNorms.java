@@ -2,18 +2,26 @@ package io.lynse.engine.memtable;
 
 import java.util.Arrays;
 
-/** Caches the Euclidean norms of a memtable's vectors. Each norm is computed once, by the first search that needs it. Thread-safe. */
+/**
+ * Caches the Euclidean norms of a memtable's vectors. Each norm is computed once, by the first
+ * search that needs it. Thread-safe.
+ */
 final class MemtableNorms {
 
     private float[] norms = new float[0];
     private int computed;
     private float largest;
 
-    /** Returns the norms of all vectors in the snapshot. The array may also contain those of later vectors. */
+    /**
+     * Returns the norms of all vectors in the snapshot. The array may also contain those of later
+     * vectors.
+     */
     synchronized float[] of(MemtableSnapshot snapshot, int dimension) {
         int required = snapshot.vectors();
         if (computed < required) {
-            if (norms.length < required) norms = Arrays.copyOf(norms, Math.max(required, 2 * norms.length));
+            if (norms.length < required) {
+                norms = Arrays.copyOf(norms, Math.max(required, 2 * norms.length));
+            }
             var vector = new float[dimension];
             for (int i = computed; i < required; i++) {
                 snapshot.copyRow(i, vector);

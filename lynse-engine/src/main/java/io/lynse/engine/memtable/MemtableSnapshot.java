@@ -4,10 +4,12 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+
+import org.apache.lucene.util.BytesRef;
+
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.lucene.util.BytesRef;
 
 /** An immutable snapshot of a {@link Memtable}. Thread-safe while its view is retained. */
 public final class MemtableSnapshot {
@@ -95,11 +97,16 @@ public final class MemtableSnapshot {
 
     /** Returns the slot's current version in this snapshot. */
     public int currentVersion(int slot) {
-        // The latest version is usually in the snapshot. If not, follow the chain from the oldest version.
+        // The latest version is usually in the snapshot. If not, follow the chain from the oldest
+        // version.
         int latest = slots.latest()[slot];
         if (latest < versionCount) return latest;
         int version = slots.first()[slot];
-        for (int next = versions.supersededBy()[version]; next < versionCount; next = versions.supersededBy()[version]) version = next;
+        for (int next = versions.supersededBy()[version];
+                next < versionCount;
+                next = versions.supersededBy()[version]) {
+            version = next;
+        }
         return version;
     }
 
@@ -107,12 +114,18 @@ public final class MemtableSnapshot {
         return versions.deleted()[version];
     }
 
-    /** Returns whether the version only sets or clears a tombstone. Its vector and fields are then those of the row in a lower layer. */
+    /**
+     * Returns whether the version only sets or clears a tombstone. Its vector and fields are then
+     * those of the row in a lower layer.
+     */
     public boolean isTombstoneOnly(int version) {
         return versions.vectors()[version] == Memtable.NO_VECTOR;
     }
 
-    /** Returns the number of the version's vector. A {@linkplain #isTombstoneOnly tombstone-only} version has none. */
+    /**
+     * Returns the number of the version's vector. A {@linkplain #isTombstoneOnly tombstone-only}
+     * version has none.
+     */
     int vector(int version) {
         return versions.vectors()[version];
     }
@@ -148,7 +161,11 @@ public final class MemtableSnapshot {
     List<ViewPart.VectorBlock> vectorBlocks() {
         var blocks = new ArrayList<ViewPart.VectorBlock>();
         for (int from = 0; from < vectorCount; from += rowsPerChunk) {
-            blocks.add(new ViewPart.VectorBlock(chunks[from / rowsPerChunk], from, Math.min(rowsPerChunk, vectorCount - from)));
+            blocks.add(
+                    new ViewPart.VectorBlock(
+                            chunks[from / rowsPerChunk],
+                            from,
+                            Math.min(rowsPerChunk, vectorCount - from)));
         }
         return blocks;
     }

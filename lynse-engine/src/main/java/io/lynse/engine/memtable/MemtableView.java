@@ -2,9 +2,11 @@ package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowHash;
 import io.lynse.model.ElementType;
-import java.util.List;
+
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /** The rows of one memtable as seen by a view. Row numbers are vector numbers. */
 public final class MemtableView implements ViewPart {
@@ -13,7 +15,9 @@ public final class MemtableView implements ViewPart {
     private final int dimension;
     private final @Nullable Layer above;
 
-    /** @param above the active memtable if this is the frozen one, and otherwise null */
+    /**
+     * @param above the active memtable if this is the frozen one, and otherwise null
+     */
     MemtableView(MemtableSnapshot memtable, int dimension, @Nullable Layer above) {
         this.memtable = memtable;
         this.dimension = dimension;
@@ -75,7 +79,9 @@ public final class MemtableView implements ViewPart {
         int version = memtable.currentVersion(slot);
         if (memtable.vector(version) != row) return RowState.OBSOLETE;
         RowState state = memtable.isDeleted(version) ? RowState.TOMBSTONED : RowState.LIVE;
-        return above == null ? state : above.rows().applyOverride(above.overlay().slotForFrozen(slot), state);
+        return above == null
+                ? state
+                : above.rows().applyOverride(above.overlay().slotForFrozen(slot), state);
     }
 
     private final class Rows implements PartRows {

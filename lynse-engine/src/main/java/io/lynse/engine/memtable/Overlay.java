@@ -1,12 +1,18 @@
 package io.lynse.engine.memtable;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
- * Maps rows in the layers below a memtable to the memtable slots that override them. The lower layers are the Lucene segments and, during a flush, the frozen memtable. A scan consults the overlay only for rows that it cannot otherwise exclude, and most of those have no slot.
+ * Maps rows in the layers below a memtable to the memtable slots that override them. The lower
+ * layers are the Lucene segments and, during a flush, the frozen memtable. A scan consults the
+ * overlay only for rows that it cannot otherwise exclude, and most of those have no slot.
  *
- * <p>An overlay is valid for one set of segments. A flush creates a new overlay, and older views keep the old one. A single writer sets slots before it publishes the view that contains them. A reader may see slots that are newer than its view, and ignores them by slot number. Creating a view therefore copies nothing.
+ * <p>An overlay is valid for one set of segments. A flush creates a new overlay, and older views
+ * keep the old one. A single writer sets slots before it publishes the view that contains them. A
+ * reader may see slots that are newer than its view, and ignores them by slot number. Creating a
+ * view therefore copies nothing.
  */
 public final class Overlay {
 
@@ -16,7 +22,9 @@ public final class Overlay {
     private final @Nullable SparseInts[] bySegment;
     private final SparseInts frozen;
 
-    /** @param frozenSlots the number of slots in the frozen memtable, or 0 if there is none */
+    /**
+     * @param frozenSlots the number of slots in the frozen memtable, or 0 if there is none
+     */
     public Overlay(SegmentSet below, int frozenSlots) {
         segments = below.segments();
         bySegment = new SparseInts[segments.size()];

@@ -1,12 +1,19 @@
 package io.lynse.engine.memtable;
 
-import java.io.IOException;
 import org.apache.lucene.util.BytesRef;
 
-/** Reads individual rows of one {@link ViewPart}. Ascending order is fastest. Not thread-safe, and the view must stay retained during use. */
+import java.io.IOException;
+
+/**
+ * Reads individual rows of one {@link ViewPart}. Ascending order is fastest. Not thread-safe, and
+ * the view must stay retained during use.
+ */
 public interface PartRows {
 
-    /** Returns the row's id as a {@link io.lynse.engine.row.RowKey}. The result is valid until the next call. */
+    /**
+     * Returns the row's id as a {@link io.lynse.engine.row.RowKey}. The result is valid until the
+     * next call.
+     */
     BytesRef key(int row) throws IOException;
 
     /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */
@@ -25,7 +32,8 @@ public interface PartRows {
     float[] vector(int row) throws IOException;
 
     /**
-     * Returns the vector of a row that will be sent to a client. A row from a file is first verified against its {@link io.lynse.engine.row.RowHash}.
+     * Returns the vector of a row that will be sent to a client. A row from a file is first
+     * verified against its {@link io.lynse.engine.row.RowHash}.
      *
      * @throws org.apache.lucene.index.CorruptIndexException if the row is corrupt
      */

@@ -4,30 +4,36 @@ import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Lsn;
+
+import org.apache.lucene.index.DirectoryReader;
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.lucene.index.DirectoryReader;
-import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable view of a collection at one LSN. Every read uses exactly one view. Its files and memory stay alive while it is retained, and the collection itself retains the current view.
+ * An immutable view of a collection at one LSN. Every read uses exactly one view. Its files and
+ * memory stay alive while it is retained, and the collection itself retains the current view.
  *
- * <p>A view is created for every applied entry, so the structures that only readers need are built lazily.
+ * <p>A view is created for every applied entry, so the structures that only readers need are built
+ * lazily.
  */
 public final class ReadView implements Closeable {
 
     /** Has only final fields, so it can be published without synchronization. */
-    private record Parts(List<SegmentView> segments, List<MemtableView> memtables, List<ViewPart> all) {}
+    private record Parts(
+            List<SegmentView> segments, List<MemtableView> memtables, List<ViewPart> all) {}
 
     private final Layers layers;
     private final @Nullable Layer active;
     private final RowCounts counts;
     private final Lsn lsn;
     private final int dimension;
-    private @Nullable Parts parts; // Concurrent first readers may both create it, which is harmless.
+    // Concurrent first readers may both create it, which is harmless.
+    private @Nullable Parts parts;
 
     /**
      * Creates a view of the applied state.
@@ -45,7 +51,8 @@ public final class ReadView implements Closeable {
     /**
      * Keeps the files and memory alive until {@link #close}.
      *
-     * @return false if they have already been released. The caller should then get the collection's current view.
+     * @return false if they have already been released. The caller should then get the collection's
+     *     current view.
      */
     public boolean retain() {
         return layers.retain();
@@ -63,12 +70,16 @@ public final class ReadView implements Closeable {
     }
 
     /**
-     * Runs a task while retaining the view. Use this for a task that may start after its requester has timed out and released the view.
+     * Runs a task while retaining the view. Use this for a task that may start after its requester
+     * has timed out and released the view.
      *
      * @throws LynseException Unavailable if the view has already been released
      */
     public <T> T runRetained(ReadTask<T> task) throws IOException {
-        if (!retain()) throw new LynseException(new LynseError.Unavailable("the read was cancelled", Duration.ofSeconds(1)));
+        if (!retain()) {
+            throw new LynseException(
+                    new LynseError.Unavailable("the read was cancelled", Duration.ofSeconds(1)));
+        }
         try {
             return task.run();
         } finally {
@@ -108,7 +119,10 @@ public final class ReadView implements Closeable {
         return dimension;
     }
 
-    /** Records a scan of the memtables. Every search that scans them must call this, because the accumulated cost triggers a flush. */
+    /**
+     * Records a scan of the memtables. Every search that scans them must call this, because the
+     * accumulated cost triggers a flush.
+     */
     public void recordScan(int queries) {
         Layer frozen = layers.frozen();
         if (frozen != null) frozen.rows().table().scanned((long) queries * frozen.rows().vectors());
@@ -137,7 +151,9 @@ public final class ReadView implements Closeable {
         }
         var memtables = new ArrayList<MemtableView>();
         if (frozen != null) memtables.add(new MemtableView(frozen.rows(), dimension, active));
-        if (active != null && active.rows().vectors() > 0) memtables.add(new MemtableView(active.rows(), dimension, null));
+        if (active != null && active.rows().vectors() > 0) {
+            memtables.add(new MemtableView(active.rows(), dimension, null));
+        }
         var all = new ArrayList<ViewPart>(segments);
         all.addAll(memtables);
         return new Parts(List.copyOf(segments), List.copyOf(memtables), List.copyOf(all));

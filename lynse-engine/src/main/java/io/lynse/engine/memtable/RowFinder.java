@@ -2,8 +2,10 @@ package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowKey;
 import io.lynse.model.RowId;
-import java.io.IOException;
+
 import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
 
 /** Finds rows in one view by id. The view must stay retained during use. Not thread-safe. */
 public final class RowFinder {
@@ -20,12 +22,19 @@ public final class RowFinder {
         this.stored = new RowLookup(view.layers().segments());
     }
 
-    /** Returns whether the view contains the row, with or without a tombstone. If so, {@link #part} and {@link #row} return its location. */
+    /**
+     * Returns whether the view contains the row, with or without a tombstone. If so, {@link #part}
+     * and {@link #row} return its location.
+     */
     public boolean find(RowId id) throws IOException {
         if (!id.isStorable()) return false;
         Layer frozen = view.layers().frozen();
-        // Search from newest to oldest. A tombstone-only version means that the row is in a lower layer.
-        if (findIn(view.active(), frozen == null ? frozenPart : frozenPart + 1, id) || findIn(frozen, frozenPart, id)) return true;
+        // Search from newest to oldest. A tombstone-only version means that the row is in a lower
+        // layer.
+        if (findIn(view.active(), frozen == null ? frozenPart : frozenPart + 1, id)
+                || findIn(frozen, frozenPart, id)) {
+            return true;
+        }
         if (!stored.find(RowKey.of(id))) return false;
         part = stored.segment();
         row = stored.doc();

@@ -1,8 +1,7 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowDocument;
-import java.io.IOException;
-import java.util.List;
+
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
@@ -10,7 +9,13 @@ import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/** Finds rows in Lucene by id, ignoring the memtables. A lookup costs about a microsecond for each segment whose id range includes the key. The reader must stay open during use. Not thread-safe. */
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Finds rows in Lucene by id, ignoring the memtables. A lookup costs about a microsecond for each
+ * segment whose id range includes the key. The reader must stay open during use. Not thread-safe.
+ */
 public final class RowLookup {
 
     private final List<LuceneSegment> segments;
@@ -31,14 +36,19 @@ public final class RowLookup {
         }
     }
 
-    /** Returns whether the row is stored, with or without a tombstone. If so, the other methods describe it. */
+    /**
+     * Returns whether the row is stored, with or without a tombstone. If so, the other methods
+     * describe it.
+     */
     public boolean find(BytesRef key) throws IOException {
         for (int i = terms.length - 1; i >= 0; i--) { // Newest segment first.
             TermsEnum termsEnum = terms[i];
             if (termsEnum == null || !termsEnum.seekExact(key)) continue;
             PostingsEnum docs = termsEnum.postings(postings[i], PostingsEnum.NONE);
             postings[i] = docs;
-            for (int found = docs.nextDoc(); found != DocIdSetIterator.NO_MORE_DOCS; found = docs.nextDoc()) {
+            for (int found = docs.nextDoc();
+                    found != DocIdSetIterator.NO_MORE_DOCS;
+                    found = docs.nextDoc()) {
                 if (segments.get(i).isStored(found)) {
                     segment = i;
                     doc = found;

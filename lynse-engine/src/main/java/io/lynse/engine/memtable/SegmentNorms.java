@@ -1,10 +1,15 @@
 package io.lynse.engine.memtable;
 
-import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/** Caches the Euclidean norms of a segment's vectors, computed on first use. Vectors are immutable, so all readers of a segment share the cache, which takes four bytes per row. Norms are rounded to float32, but a non-zero vector never gets norm 0. */
+import java.io.IOException;
+
+/**
+ * Caches the Euclidean norms of a segment's vectors, computed on first use. Vectors are immutable,
+ * so all readers of a segment share the cache, which takes four bytes per row. Norms are rounded to
+ * float32, but a non-zero vector never gets norm 0.
+ */
 public final class SegmentNorms {
 
     private volatile float @Nullable [] norms;

@@ -3,8 +3,7 @@ package io.lynse.engine.memtable;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
-import java.io.IOException;
-import java.util.Arrays;
+
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.FloatVectorValues;
@@ -13,7 +12,13 @@ import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/** Reads individual rows of one segment. Ascending document order is fastest, because Lucene's doc values only iterate forward and must be reopened to go back. Not thread-safe. */
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Reads individual rows of one segment. Ascending document order is fastest, because Lucene's doc
+ * values only iterate forward and must be reopened to go back. Not thread-safe.
+ */
 final class SegmentRows implements PartRows {
 
     private final LeafReader reader;
@@ -73,24 +78,34 @@ final class SegmentRows implements PartRows {
         BytesRef key = key(doc);
         fields = binary(fields, RowDocument.FIELDS, doc);
         if (hash(doc) != RowHash.of(key, vector, fields.binaryValue())) {
-            throw new CorruptIndexException("row " + RowKey.id(key) + " does not match its stored hash", reader.toString());
+            throw new CorruptIndexException(
+                    "row " + RowKey.id(key) + " does not match its stored hash", reader.toString());
         }
         return vector;
     }
 
-    private BinaryDocValues binary(@Nullable BinaryDocValues current, String field, int doc) throws IOException {
-        BinaryDocValues values = current == null || current.docID() > doc ? reader.getBinaryDocValues(field) : current;
+    private BinaryDocValues binary(@Nullable BinaryDocValues current, String field, int doc)
+            throws IOException {
+        BinaryDocValues values =
+                current == null || current.docID() > doc
+                        ? reader.getBinaryDocValues(field)
+                        : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
     }
 
-    private NumericDocValues numeric(@Nullable NumericDocValues current, String field, int doc) throws IOException {
-        NumericDocValues values = current == null || current.docID() > doc ? reader.getNumericDocValues(field) : current;
+    private NumericDocValues numeric(@Nullable NumericDocValues current, String field, int doc)
+            throws IOException {
+        NumericDocValues values =
+                current == null || current.docID() > doc
+                        ? reader.getNumericDocValues(field)
+                        : current;
         if (values == null || !values.advanceExact(doc)) throw missing(field, doc);
         return values;
     }
 
     private CorruptIndexException missing(String field, int doc) {
-        return new CorruptIndexException("row " + doc + " has no doc value for field " + field, reader.toString());
+        return new CorruptIndexException(
+                "row " + doc + " has no doc value for field " + field, reader.toString());
     }
 }

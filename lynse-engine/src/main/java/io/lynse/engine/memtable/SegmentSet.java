@@ -1,16 +1,18 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.model.ElementType;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.LeafReaderContext;
 import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The segments of a collection in one Lucene reader. Thread-safe. */
 public final class SegmentSet {
@@ -42,14 +44,17 @@ public final class SegmentSet {
      *
      * @param dimension the vector dimension, or 0 if no row was ever inserted
      * @param elements the collection's element type
-     * @throws org.apache.lucene.index.CorruptIndexException if a segment has a different dimension or element type
+     * @throws org.apache.lucene.index.CorruptIndexException if a segment has a different dimension
+     *     or element type
      */
-    public static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements) throws IOException {
+    public static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements)
+            throws IOException {
         return of(reader, dimension, elements, null);
     }
 
     /**
-     * Returns the writer's current segments. The caller owns one reference to the result's reader, even if nothing changed.
+     * Returns the writer's current segments. The caller owns one reference to the result's reader,
+     * even if nothing changed.
      *
      * @param dimension the collection's current dimension
      */
@@ -67,8 +72,15 @@ public final class SegmentSet {
         }
     }
 
-    /** @param previous the previous set, whose unchanged segments are reused */
-    private static SegmentSet of(DirectoryReader reader, int dimension, ElementType elements, @Nullable SegmentSet previous) throws IOException {
+    /**
+     * @param previous the previous set, whose unchanged segments are reused
+     */
+    private static SegmentSet of(
+            DirectoryReader reader,
+            int dimension,
+            ElementType elements,
+            @Nullable SegmentSet previous)
+            throws IOException {
         var segments = new ArrayList<LuceneSegment>();
         var byReader = new HashMap<Object, LuceneSegment>();
         var normsByCore = new HashMap<Object, SegmentNorms>();
@@ -76,9 +88,14 @@ public final class SegmentSet {
             Object key = key(leaf.reader().getReaderCacheHelper());
             Object core = key(leaf.reader().getCoreCacheHelper());
             LuceneSegment same = previous == null ? null : previous.byReader.get(key);
-            LuceneSegment segment = same != null
-                    ? same
-                    : LuceneSegment.of(leaf.reader(), dimension, elements, previous == null ? null : previous.normsByCore.get(core));
+            LuceneSegment segment =
+                    same != null
+                            ? same
+                            : LuceneSegment.of(
+                                    leaf.reader(),
+                                    dimension,
+                                    elements,
+                                    previous == null ? null : previous.normsByCore.get(core));
             segments.add(segment);
             byReader.put(key, segment);
             normsByCore.put(core, segment.norms());
@@ -91,7 +108,10 @@ public final class SegmentSet {
         return helper.getKey();
     }
 
-    /** Precomputes the norms of new segments if searches have used the norms of the previous ones, so that no search has to wait. */
+    /**
+     * Precomputes the norms of new segments if searches have used the norms of the previous ones,
+     * so that no search has to wait.
+     */
     public void warm(SegmentSet previous) throws IOException {
         if (previous.segments.stream().noneMatch(segment -> segment.norms().isComputed())) return;
         for (LuceneSegment segment : segments) segment.norms().of(segment);

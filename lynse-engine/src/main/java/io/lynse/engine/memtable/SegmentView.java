@@ -2,12 +2,17 @@ package io.lynse.engine.memtable;
 
 import io.lynse.engine.index.MappedVectors;
 import io.lynse.model.ElementType;
-import java.io.IOException;
-import java.util.List;
+
 import org.apache.lucene.index.LeafReader;
 import org.jspecify.annotations.Nullable;
 
-/** One Lucene segment as seen by a view, with the replacements and tombstone changes of the memtables applied. Row numbers, document ids and vector ordinals are equal. */
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * One Lucene segment as seen by a view, with the replacements and tombstone changes of the
+ * memtables applied. Row numbers, document ids and vector ordinals are equal.
+ */
 public final class SegmentView implements ViewPart {
 
     private final LuceneSegment segment;
@@ -16,8 +21,15 @@ public final class SegmentView implements ViewPart {
     private final @Nullable Layer frozen;
     private final @Nullable Layer active;
 
-    /** @param segmentIndex the index of the segment in its set */
-    SegmentView(LuceneSegment segment, int segmentIndex, int dimension, @Nullable Layer frozen, @Nullable Layer active) {
+    /**
+     * @param segmentIndex the index of the segment in its set
+     */
+    SegmentView(
+            LuceneSegment segment,
+            int segmentIndex,
+            int dimension,
+            @Nullable Layer frozen,
+            @Nullable Layer active) {
         this.segment = segment;
         this.segmentIndex = segmentIndex;
         this.dimension = dimension;
@@ -63,10 +75,15 @@ public final class SegmentView implements ViewPart {
         return reader().getLiveDocs() == null && !mayHoldTombstones();
     }
 
-    /** Returns an upper bound for the number of live rows. It is exact if no memtable overrides a row of this segment. */
+    /**
+     * Returns an upper bound for the number of live rows. It is exact if no memtable overrides a
+     * row of this segment.
+     */
     public int maxLiveRows() {
         int stored = reader().numDocs();
-        return isOverriddenBy(frozen) || isOverriddenBy(active) ? stored : stored - segment.tombstoneCount();
+        return isOverriddenBy(frozen) || isOverriddenBy(active)
+                ? stored
+                : stored - segment.tombstoneCount();
     }
 
     /** Returns the memory-mapped vectors of the segment. */
@@ -82,7 +99,9 @@ public final class SegmentView implements ViewPart {
     @Override
     public @Nullable List<VectorBlock> vectorBlocks() {
         MappedVectors vectors = segment.vectors();
-        return vectors.memory() == null ? null : List.of(new VectorBlock(vectors.memory(), 0, size()));
+        return vectors.memory() == null
+                ? null
+                : List.of(new VectorBlock(vectors.memory(), 0, size()));
     }
 
     @Override
@@ -103,14 +122,19 @@ public final class SegmentView implements ViewPart {
     private RowState state(int doc) {
         RowState state = segment.state(doc);
         if (state == RowState.OBSOLETE) return state;
-        int frozenSlot = frozen == null ? Overlay.NONE : frozen.overlay().slotForDoc(segmentIndex, doc);
+        int frozenSlot =
+                frozen == null ? Overlay.NONE : frozen.overlay().slotForDoc(segmentIndex, doc);
         if (frozen != null && frozenSlot != Overlay.NONE) {
             state = frozen.rows().applyOverride(frozenSlot, state);
             if (state == RowState.OBSOLETE || active == null) return state;
-            // If the frozen memtable has a slot for the row, the active overlay refers to that slot.
+            // If the frozen memtable has a slot for the row, the active overlay refers to that
+            // slot.
             return active.rows().applyOverride(active.overlay().slotForFrozen(frozenSlot), state);
         }
-        return active == null ? state : active.rows().applyOverride(active.overlay().slotForDoc(segmentIndex, doc), state);
+        return active == null
+                ? state
+                : active.rows()
+                        .applyOverride(active.overlay().slotForDoc(segmentIndex, doc), state);
     }
 
     private boolean isOverriddenBy(@Nullable Layer layer) {

@@ -2,14 +2,18 @@ package io.lynse.engine.memtable;
 
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * An insert-only map from row id to slot number. Integer ids use open addressing, so that bulk writes create no garbage.
+ * An insert-only map from row id to slot number. Integer ids use open addressing, so that bulk
+ * writes create no garbage.
  *
- * <p>Only one thread may insert. A {@link Reader} finds every slot that was added before it was published. It may or may not find later slots, which the caller must ignore by slot number.
+ * <p>Only one thread may insert. A {@link Reader} finds every slot that was added before it was
+ * published. It may or may not find later slots, which the caller must ignore by slot number.
  */
 final class SlotMap {
 
@@ -17,7 +21,10 @@ final class SlotMap {
 
     private static final int INITIAL_CAPACITY = 1 << 6;
 
-    /** A hash table of keys and slot + 1, where 0 marks a free cell. It is never modified after a larger table replaces it. */
+    /**
+     * A hash table of keys and slot + 1, where 0 marks a free cell. It is never modified after a
+     * larger table replaces it.
+     */
     private record IntTable(long[] keys, int[] slots) {
 
         IntTable(int size) {
@@ -28,7 +35,9 @@ final class SlotMap {
             int mask = keys.length - 1;
             int cell = hash(id) & mask;
             for (int slot = slots[cell]; slot != 0; slot = slots[cell]) {
-                // A concurrent insert may expose a slot before its key. That is harmless: the reader ignores the new slot, and no older id can be further along the probe sequence, because this cell was free.
+                // A concurrent insert may expose a slot before its key. That is harmless: the
+                // reader ignores the new slot, and no older id can be further along the probe
+                // sequence, because this cell was free.
                 if (keys[cell] == id) return slot - 1;
                 cell = cell + 1 & mask;
             }
@@ -54,7 +63,8 @@ final class SlotMap {
         int find(RowId id) {
             return switch (id) {
                 case RowId.IntId(long value) -> find(value);
-                case RowId.TextId(String value) -> texts == null ? ABSENT : texts.getOrDefault(value, ABSENT);
+                case RowId.TextId(String value) ->
+                        texts == null ? ABSENT : texts.getOrDefault(value, ABSENT);
             };
         }
 

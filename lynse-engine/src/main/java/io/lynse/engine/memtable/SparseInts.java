@@ -1,6 +1,10 @@
 package io.lynse.engine.memtable;
 
-/** A sparse array of non-negative ints. Values are stored in pages of 64 that are allocated on first use, so an unused index costs at most half a byte. Only one thread may write. Readers need no lock, and see at least the values that were set before their view was published. */
+/**
+ * A sparse array of non-negative ints. Values are stored in pages of 64 that are allocated on first
+ * use, so an unused index costs at most half a byte. Only one thread may write. Readers need no
+ * lock, and see at least the values that were set before their view was published.
+ */
 final class SparseInts {
 
     static final int NONE = -1;
@@ -8,7 +12,9 @@ final class SparseInts {
     private static final int SHIFT = 6;
     private static final int PAGE_SIZE = 1 << SHIFT;
 
-    private final int[][] pages; // Stores value + 1, with 0 for none. A new page is therefore valid even if a reader sees it early.
+    // Stores value + 1, with 0 for none. A new page is therefore valid even if a reader sees it
+    // early.
+    private final int[][] pages;
 
     SparseInts(int size) {
         pages = new int[(size + PAGE_SIZE - 1) >>> SHIFT][];

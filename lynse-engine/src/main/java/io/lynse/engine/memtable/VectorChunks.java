@@ -3,12 +3,17 @@ package io.lynse.engine.memtable;
 import io.lynse.engine.index.StoredElements;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
+
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Append-only off-heap storage for vectors, in chunks. The first chunk starts small and is copied as it grows. Written data is never overwritten, so a reader can keep using the chunks of its snapshot. Only one thread may append. */
+/**
+ * Append-only off-heap storage for vectors, in chunks. The first chunk starts small and is copied
+ * as it grows. Written data is never overwritten, so a reader can keep using the chunks of its
+ * snapshot. Only one thread may append.
+ */
 final class VectorChunks {
 
     private static final int FIRST_ROWS = 16;
@@ -59,12 +64,20 @@ final class VectorChunks {
         return rowsPerChunk;
     }
 
-    /** Returns the current chunks. Adding a chunk creates a new array, so the result stays valid for the rows added so far. */
+    /**
+     * Returns the current chunks. Adding a chunk creates a new array, so the result stays valid for
+     * the rows added so far.
+     */
     MemorySegment[] chunks() {
         return chunks;
     }
 
-    static void copyRow(MemorySegment[] chunks, ElementType elements, int rowsPerChunk, int row, float[] target) {
+    static void copyRow(
+            MemorySegment[] chunks,
+            ElementType elements,
+            int rowsPerChunk,
+            int row,
+            float[] target) {
         long from = (long) (row % rowsPerChunk) * target.length * elements.bytes();
         StoredElements.read(elements, chunks[row / rowsPerChunk], from, target, target.length);
     }

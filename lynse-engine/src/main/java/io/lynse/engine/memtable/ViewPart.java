@@ -1,22 +1,27 @@
 package io.lynse.engine.memtable;
 
 import io.lynse.model.ElementType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One part of a view: a Lucene segment or a memtable. Rows are numbered from 0. Rows that are obsolete in this view (replaced or compacted) keep their numbers but are masked. Thread-safe.
+ * One part of a view: a Lucene segment or a memtable. Rows are numbered from 0. Rows that are
+ * obsolete in this view (replaced or compacted) keep their numbers but are masked. Thread-safe.
  *
- * <p>The liveness checks are meant for the few rows that a scan cannot exclude by their vectors, not for every scanned row.
+ * <p>The liveness checks are meant for the few rows that a scan cannot exclude by their vectors,
+ * not for every scanned row.
  */
 public sealed interface ViewPart permits SegmentView, MemtableView {
 
     /**
      * A contiguous block of vectors.
      *
-     * @param memory the vectors in row order, little-endian, with the type given by {@link ViewPart#elements}
+     * @param memory the vectors in row order, little-endian, with the type given by {@link
+     *     ViewPart#elements}
      * @param from the number of the block's first row in the part
      */
     record VectorBlock(MemorySegment memory, int from, int rows) {}
@@ -39,13 +44,19 @@ public sealed interface ViewPart permits SegmentView, MemtableView {
     /** Returns the storage type of the vector components. */
     ElementType elements();
 
-    /** Returns all vectors in row order, or null if they are not directly addressable. In that case, read them with {@link #rows}. */
+    /**
+     * Returns all vectors in row order, or null if they are not directly addressable. In that case,
+     * read them with {@link #rows}.
+     */
     @Nullable List<VectorBlock> vectorBlocks();
 
     /** Returns a reader for the keys, fields, stamps and vectors of individual rows. */
     PartRows rows();
 
-    /** Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array may be longer than the part. */
+    /**
+     * Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array
+     * may be longer than the part.
+     */
     float[] norms() throws IOException;
 
     /** Returns an upper bound for the norms of all vectors. */

@@ -1,10 +1,10 @@
 package io.lynse.engine.read;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.RowFinder;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.RowFinder;
+import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -17,16 +17,21 @@ import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.BitSetIterator;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.BitSetIterator;
 
-/** Reads rows from one view, including tombstoned rows. The view must stay retained during use. Not thread-safe. */
+/**
+ * Reads rows from one view, including tombstoned rows. The view must stay retained during use. Not
+ * thread-safe.
+ */
 public final class RowReader {
 
     /** The approximate heap size of one selected row: its id, its stamp and its list entries. */
@@ -41,7 +46,9 @@ public final class RowReader {
         this(FilteredRows.all(view));
     }
 
-    /** @param filteredRows the rows that {@link RowSelection.Where} selects */
+    /**
+     * @param filteredRows the rows that {@link RowSelection.Where} selects
+     */
     public RowReader(FilteredRows filteredRows) {
         this.filteredRows = filteredRows;
         this.view = filteredRows.view();
@@ -55,7 +62,9 @@ public final class RowReader {
      * @param memory the request's memory, in which the result is allocated
      * @throws LynseException PayloadTooLarge or Overloaded if the rows do not fit
      */
-    public Rows read(RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory) throws IOException {
+    public Rows read(
+            RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory)
+            throws IOException {
         memory.countHeap(ROW_BYTES * maxRows(selection));
         return rows(select(selection), withVectors, withFields, memory);
     }
@@ -80,7 +89,9 @@ public final class RowReader {
         for (int p = 0; p < rows.length; p++) {
             ViewPart part = parts.get(p);
             for (int row = 0; row < part.size(); row++) {
-                if (part.isStored(row)) names.addAll(Fields.trusted(rows[p].fields(row)).toMap().keySet());
+                if (part.isStored(row)) {
+                    names.addAll(Fields.trusted(rows[p].fields(row)).toMap().keySet());
+                }
             }
         }
         return List.copyOf(names);
@@ -91,7 +102,8 @@ public final class RowReader {
             case RowSelection.ById(Ids ids) -> selectById(ids);
             case RowSelection.Head(int n) -> selectInStampOrder(StampOrder.first(n), false);
             case RowSelection.Tail(int n) -> selectInStampOrder(StampOrder.last(n), false);
-            case RowSelection.Deleted() -> selectInStampOrder(StampOrder.first(Integer.MAX_VALUE), true);
+            case RowSelection.Deleted() ->
+                    selectInStampOrder(StampOrder.first(Integer.MAX_VALUE), true);
             case RowSelection.Where(_) -> selectFiltered();
         };
     }
@@ -106,14 +118,17 @@ public final class RowReader {
         return found;
     }
 
-    private List<StoredRow> selectInStampOrder(StampOrder order, boolean onlyTombstoned) throws IOException {
+    private List<StoredRow> selectInStampOrder(StampOrder order, boolean onlyTombstoned)
+            throws IOException {
         for (int p = 0; p < rows.length; p++) {
             ViewPart part = parts.get(p);
             if (onlyTombstoned && !part.mayHoldTombstones()) continue;
             for (int row = 0; row < part.size(); row++) {
                 if (!part.isStored(row) || onlyTombstoned && !part.isTombstoned(row)) continue;
                 long clock = rows[p].clock(row);
-                if (order.admits(clock)) order.offer(storedRow(p, row, RowKey.id(rows[p].key(row))));
+                if (order.admits(clock)) {
+                    order.offer(storedRow(p, row, RowKey.id(rows[p].key(row))));
+                }
             }
         }
         return order.ascending();
@@ -122,9 +137,15 @@ public final class RowReader {
     private List<StoredRow> selectFiltered() throws IOException {
         var found = new ArrayList<StoredRow>();
         for (int p = 0; p < rows.length; p++) {
-            var selected = new BitSetIterator(Objects.requireNonNull(filteredRows.selected(p), "no filter"), 0);
-            for (int row = selected.nextDoc(); row != DocIdSetIterator.NO_MORE_DOCS; row = selected.nextDoc()) {
-                if (parts.get(p).isStored(row)) found.add(storedRow(p, row, RowKey.id(rows[p].key(row))));
+            var selected =
+                    new BitSetIterator(
+                            Objects.requireNonNull(filteredRows.selected(p), "no filter"), 0);
+            for (int row = selected.nextDoc();
+                    row != DocIdSetIterator.NO_MORE_DOCS;
+                    row = selected.nextDoc()) {
+                if (parts.get(p).isStored(row)) {
+                    found.add(storedRow(p, row, RowKey.id(rows[p].key(row))));
+                }
             }
         }
         found.sort(StoredRow.ORDER);
@@ -132,13 +153,17 @@ public final class RowReader {
     }
 
     private StoredRow storedRow(int part, int row, RowId id) throws IOException {
-        return new StoredRow(id, new OrderStamp(rows[part].clock(row), rows[part].place(row)), part, row);
+        return new StoredRow(
+                id, new OrderStamp(rows[part].clock(row), rows[part].place(row)), part, row);
     }
 
-    private Rows rows(List<StoredRow> chosen, boolean withVectors, boolean withFields, RequestMemory memory) throws IOException {
+    private Rows rows(
+            List<StoredRow> chosen, boolean withVectors, boolean withFields, RequestMemory memory)
+            throws IOException {
         int dimension = view.dimension();
         int count = chosen.size();
-        ByteBuffer vectors = memory.allocate(withVectors ? (long) count * dimension * Float.BYTES : 0);
+        ByteBuffer vectors =
+                memory.allocate(withVectors ? (long) count * dimension * Float.BYTES : 0);
         var fields = new FieldBlock.Builder(withFields ? count : 0, memory);
         for (StoredRow row : chosen) {
             PartRows part = rows[row.part()];
@@ -150,7 +175,8 @@ public final class RowReader {
         }
         return new Rows(
                 Ids.of(chosen.stream().map(StoredRow::id).toList()),
-                new Vectors(withVectors ? count : 0, dimension, ElementType.FLOAT32, vectors.flip()),
+                new Vectors(
+                        withVectors ? count : 0, dimension, ElementType.FLOAT32, vectors.flip()),
                 fields.build(),
                 chosen.stream().map(StoredRow::stamp).toArray(OrderStamp[]::new));
     }

@@ -27,7 +27,10 @@ final class StampOrder {
         return new StampOrder(n, true);
     }
 
-    /** Returns whether a row with this clock can be among the n rows, so that callers can skip reading the others. */
+    /**
+     * Returns whether a row with this clock can be among the n rows, so that callers can skip
+     * reading the others.
+     */
     boolean admits(long clock) {
         if (n == 0) return false;
         if (worstFirst.size() < n) return true;

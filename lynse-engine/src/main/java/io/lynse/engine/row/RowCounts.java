@@ -9,18 +9,34 @@ package io.lynse.engine.row;
  * @param holdsTextIds whether a string id was ever stored
  * @param largestStamp the largest order stamp clock ever stored, or 0 if none
  */
-public record RowCounts(long rows, long tombstones, long rowsEver, long largestIntId, boolean holdsTextIds, long largestStamp) {
+public record RowCounts(
+        long rows,
+        long tombstones,
+        long rowsEver,
+        long largestIntId,
+        boolean holdsTextIds,
+        long largestStamp) {
 
     public static final RowCounts NONE = new RowCounts(0, 0, 0, -1, false, 0);
 
     public RowCounts {
         if (tombstones < 0 || tombstones > rows || rows > rowsEver || largestIntId < -1) {
-            throw new IllegalArgumentException("invalid row counts: " + rows + " rows, " + tombstones + " tombstones, " + rowsEver
-                    + " ever inserted, largest id " + largestIntId);
+            throw new IllegalArgumentException(
+                    "invalid row counts: "
+                            + rows
+                            + " rows, "
+                            + tombstones
+                            + " tombstones, "
+                            + rowsEver
+                            + " ever inserted, largest id "
+                            + largestIntId);
         }
     }
 
-    /** Returns the highest integer id in use, or -1 if there is none. Rows with string ids also use up a number. The next integer is always free. */
+    /**
+     * Returns the highest integer id in use, or -1 if there is none. Rows with string ids also use
+     * up a number. The next integer is always free.
+     */
     public long maxId() {
         return Math.max(largestIntId, rowsEver - 1);
     }

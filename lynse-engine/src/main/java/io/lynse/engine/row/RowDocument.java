@@ -14,9 +14,12 @@ import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.BytesRef;
 
 /**
- * Builds the Lucene document for a row. One instance is reused for many rows, because Lucene copies the values, and allocating new field objects would cost more than indexing them. Not thread-safe.
+ * Builds the Lucene document for a row. One instance is reused for many rows, because Lucene copies
+ * the values, and allocating new field objects would cost more than indexing them. Not thread-safe.
  *
- * <p>A document has these fields: the {@link RowKey} as a term and a doc value, the row's fields (LDBF1) as a binary doc value, the order stamp and {@link RowHash} as numeric doc values, and the vector. Rows that have or had a tombstone also have {@link #DELETED}.
+ * <p>A document has these fields: the {@link RowKey} as a term and a doc value, the row's fields
+ * (LDBF1) as a binary doc value, the order stamp and {@link RowHash} as numeric doc values, and the
+ * vector. Rows that have or had a tombstone also have {@link #DELETED}.
  */
 public final class RowDocument {
 
@@ -27,7 +30,11 @@ public final class RowDocument {
     public static final String HASH = "hash";
     public static final String VECTOR = "vector";
 
-    /** The tombstone flag: 1 if the row has a tombstone, and 0 or absent otherwise. It is a doc value, because Lucene can update those without reindexing. Changing a tombstone rewrites one sparse column but not the vectors, and the row stays readable. */
+    /**
+     * The tombstone flag: 1 if the row has a tombstone, and 0 or absent otherwise. It is a doc
+     * value, because Lucene can update those without reindexing. Changing a tombstone rewrites one
+     * sparse column but not the vectors, and the row stays readable.
+     */
     public static final String DELETED = "deleted";
 
     private static final FieldType ID_TYPE = new FieldType();
@@ -52,19 +59,24 @@ public final class RowDocument {
     private final Document live = new Document();
     private final Document deleted = new Document();
 
-    /** @param dimension the collection's dimension, at least 1 */
+    /**
+     * @param dimension the collection's dimension, at least 1
+     */
     public RowDocument(int dimension) {
         vector = new float[dimension];
         // Lucene requires a similarity function, but Lynse never uses the field's function.
         vectorField = new KnnFloatVectorField(VECTOR, vector, VectorSimilarityFunction.EUCLIDEAN);
-        for (IndexableField field : new IndexableField[] {id, fields, clock, place, hash, vectorField}) {
+        for (IndexableField field :
+                new IndexableField[] {id, fields, clock, place, hash, vectorField}) {
             live.add(field);
             deleted.add(field);
         }
         deleted.add(new NumericDocValuesField(DELETED, 1L));
     }
 
-    /** Returns the array that the caller must fill with the row's vector before calling {@link #of}. */
+    /**
+     * Returns the array that the caller must fill with the row's vector before calling {@link #of}.
+     */
     public float[] vector() {
         return vector;
     }
@@ -76,12 +88,14 @@ public final class RowDocument {
     }
 
     /**
-     * Returns the document for a row whose vector has been copied into {@link #vector}. It is valid until the next call.
+     * Returns the document for a row whose vector has been copied into {@link #vector}. It is valid
+     * until the next call.
      *
      * @param key the result of {@link #key}, or the key of a string id
      * @param encoded the row's fields as an LDBF1 object
      */
-    public Document of(BytesRef key, byte[] encoded, long stampClock, int stampPlace, boolean tombstoned) {
+    public Document of(
+            BytesRef key, byte[] encoded, long stampClock, int stampPlace, boolean tombstoned) {
         fieldBytes.bytes = encoded;
         fieldBytes.length = encoded.length;
         id.setBytesValue(key);

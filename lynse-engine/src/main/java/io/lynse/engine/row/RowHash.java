@@ -1,15 +1,22 @@
 package io.lynse.engine.row;
 
+import org.apache.lucene.util.BytesRef;
+
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.apache.lucene.util.BytesRef;
 
-/** A non-cryptographic 64-bit hash of a row's id, vector and fields, excluding its tombstone. It is stored with the row so that a scrub can detect corruption, and members compare checksums built from it. It is the same on every machine. The mixing step is fxhash with a final shift, and four lanes keep the multiplier busy. */
+/**
+ * A non-cryptographic 64-bit hash of a row's id, vector and fields, excluding its tombstone. It is
+ * stored with the row so that a scrub can detect corruption, and members compare checksums built
+ * from it. It is the same on every machine. The mixing step is fxhash with a final shift, and four
+ * lanes keep the multiplier busy.
+ */
 public final class RowHash {
 
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private RowHash() {}
 
@@ -18,7 +25,8 @@ public final class RowHash {
     }
 
     /**
-     * Returns a hash of the row's complete state, which is its contribution to the checksum that members compare.
+     * Returns a hash of the row's complete state, which is its contribution to the checksum that
+     * members compare.
      *
      * @param row the result of {@link #of}
      */
@@ -46,13 +54,16 @@ public final class RowHash {
         long hash = bytes.length;
         int offset = bytes.offset;
         int end = bytes.offset + bytes.length;
-        for (; offset + Long.BYTES <= end; offset += Long.BYTES) hash = mix(hash, (long) LONGS.get(bytes.bytes, offset));
+        for (; offset + Long.BYTES <= end; offset += Long.BYTES) {
+            hash = mix(hash, (long) LONGS.get(bytes.bytes, offset));
+        }
         for (; offset < end; offset++) hash = mix(hash, bytes.bytes[offset]);
         return hash;
     }
 
     private static long pair(float[] vector, int i) {
-        return Float.floatToRawIntBits(vector[i]) & 0xFFFF_FFFFL | (long) Float.floatToRawIntBits(vector[i + 1]) << 32;
+        return Float.floatToRawIntBits(vector[i]) & 0xFFFF_FFFFL
+                | (long) Float.floatToRawIntBits(vector[i + 1]) << 32;
     }
 
     private static long mix(long hash, long value) {

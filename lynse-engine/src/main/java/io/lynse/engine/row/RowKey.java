@@ -1,17 +1,21 @@
 package io.lynse.engine.row;
 
 import io.lynse.model.RowId;
-import java.nio.charset.StandardCharsets;
+
 import org.apache.lucene.util.BytesRef;
+
+import java.nio.charset.StandardCharsets;
 
 /**
  * Encodes a row id as the bytes of its Lucene term and doc value:
+ *
  * <pre>
  * byte size
  *    0    1  type: 0 for an integer, 1 for a string
  *    1    8  integer, big-endian; or
  *    1    n  string, UTF-8
  * </pre>
+ *
  * The unsigned byte order of the keys equals {@link RowId#ORDER}.
  */
 public final class RowKey {
@@ -43,7 +47,10 @@ public final class RowKey {
         return new BytesRef(bytes);
     }
 
-    /** Overwrites {@code key} with the key of an integer id. Its array must have at least {@link #INT_BYTES} bytes. */
+    /**
+     * Overwrites {@code key} with the key of an integer id. Its array must have at least {@link
+     * #INT_BYTES} bytes.
+     */
     public static void set(BytesRef key, long value) {
         byte[] bytes = key.bytes;
         bytes[0] = INT;
@@ -54,7 +61,8 @@ public final class RowKey {
 
     public static RowId id(BytesRef key) {
         if (isInt(key)) return RowId.of(intId(key));
-        return RowId.of(new String(key.bytes, key.offset + 1, key.length - 1, StandardCharsets.UTF_8));
+        return RowId.of(
+                new String(key.bytes, key.offset + 1, key.length - 1, StandardCharsets.UTF_8));
     }
 
     public static boolean isInt(BytesRef key) {

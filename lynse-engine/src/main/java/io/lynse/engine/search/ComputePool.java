@@ -2,6 +2,7 @@ package io.lynse.engine.search;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -16,18 +17,29 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A pool with one platform thread per core for CPU-bound work. More threads would only compete for the CPU caches. Callers must not compute on their own virtual threads, which are not preempted and would starve other requests. */
+/**
+ * A pool with one platform thread per core for CPU-bound work. More threads would only compete for
+ * the CPU caches. Callers must not compute on their own virtual threads, which are not preempted
+ * and would starve other requests.
+ */
 public final class ComputePool implements AutoCloseable {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final ThreadPoolExecutor threads;
 
-    /** @param queueMax the maximum number of queued tasks */
+    /**
+     * @param queueMax the maximum number of queued tasks
+     */
     public ComputePool(int threadCount, int queueMax) {
-        threads = new ThreadPoolExecutor(
-                threadCount, threadCount, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(queueMax),
-                Thread.ofPlatform().daemon().name("lynse-compute-", 0).factory());
+        threads =
+                new ThreadPoolExecutor(
+                        threadCount,
+                        threadCount,
+                        0,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(queueMax),
+                        Thread.ofPlatform().daemon().name("lynse-compute-", 0).factory());
     }
 
     public int threads() {
@@ -35,7 +47,8 @@ public final class ComputePool implements AutoCloseable {
     }
 
     /**
-     * Runs the tasks and waits for all of them. An exception from a task is rethrown, with an IOException wrapped in an UncheckedIOException.
+     * Runs the tasks and waits for all of them. An exception from a task is rethrown, with an
+     * IOException wrapped in an UncheckedIOException.
      *
      * @return the results, in task order
      * @throws LynseException Overloaded if the queue is full. No result is returned in that case.
@@ -57,9 +70,12 @@ public final class ComputePool implements AutoCloseable {
             throw unwrap(failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.Unavailable("the read was interrupted", RETRY_AFTER), interrupted);
+            throw new LynseException(
+                    new LynseError.Unavailable("the read was interrupted", RETRY_AFTER),
+                    interrupted);
         } finally {
-            // This does not affect finished tasks. A running task may outlive the caller's wait, so it retains its own view.
+            // This does not affect finished tasks. A running task may outlive the caller's wait, so
+            // it retains its own view.
             for (Future<T> future : running) future.cancel(false);
         }
     }
@@ -71,16 +87,21 @@ public final class ComputePool implements AutoCloseable {
     }
 
     private LynseException rejection(RejectedExecutionException rejected) {
-        return new LynseException(threads.isShutdown()
-                ? new LynseError.Unavailable("the node is stopping", RETRY_AFTER)
-                : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER), rejected);
+        return new LynseException(
+                threads.isShutdown()
+                        ? new LynseError.Unavailable("the node is stopping", RETRY_AFTER)
+                        : new LynseError.Overloaded("too many reads are waiting", RETRY_AFTER),
+                rejected);
     }
 
     private static RuntimeException unwrap(ExecutionException failed) {
         return switch (failed.getCause()) {
             case RuntimeException unchecked -> unchecked;
-            case IOException ioFailure -> new UncheckedIOException("read failed: " + ioFailure.getMessage(), ioFailure);
-            case null, default -> new IllegalStateException("read failed: " + failed.getCause(), failed.getCause());
+            case IOException ioFailure ->
+                    new UncheckedIOException("read failed: " + ioFailure.getMessage(), ioFailure);
+            case null, default ->
+                    new IllegalStateException(
+                            "read failed: " + failed.getCause(), failed.getCause());
         };
     }
 }

@@ -15,6 +15,10 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -26,22 +30,25 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.BytesRef;
 
 /**
  * Scans all vectors of a view for several queries at once.
  *
- * <p>The results are exact although the scan uses float32. For inner product, L2 and cosine, a kernel scores all rows. Each row that could be among the best k within the kernel's proven error bound is then rescored in float64. Only those scores are compared and returned, rounded to float32. About k ln(n/k) rows are rescored. Other metrics are computed directly in float64.
+ * <p>The results are exact although the scan uses float32. For inner product, L2 and cosine, a
+ * kernel scores all rows. Each row that could be among the best k within the kernel's proven error
+ * bound is then rescored in float64. Only those scores are compared and returned, rounded to
+ * float32. About k ln(n/k) rows are rescored. Other metrics are computed directly in float64.
  *
  * <p>Rows are processed in blocks that stay in the CPU cache while all queries run over them.
  *
- * <p>A segment that has quantized vectors is searched with {@link FlatScanner} instead. Both scans return the same results, so the choice may change between searches.
+ * <p>A segment that has quantized vectors is searched with {@link FlatScanner} instead. Both scans
+ * return the same results, so the choice may change between searches.
  */
 final class ExactSearch {
 
     private static final int BLOCK_BYTES = 96 << 10;
-    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfFloat FLOAT =
+            ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final ScanKernels kernels;
     private final QuantizedVectorCache quantizedCache;
@@ -60,14 +67,27 @@ final class ExactSearch {
      * @param beam the number of candidates to take from each segment's graph, or 0 to scan all rows
      * @return the results of each query in order, best first
      */
-    List<List<TopRows.Hit>> run(FilteredRows filteredRows, Metric metric, float[][] queries, int k, int beam, OptionalDouble threshold) throws IOException {
+    List<List<TopRows.Hit>> run(
+            FilteredRows filteredRows,
+            Metric metric,
+            float[][] queries,
+            int k,
+            int beam,
+            OptionalDouble threshold)
+            throws IOException {
         var scans = new QueryScan[queries.length];
-        for (int q = 0; q < scans.length; q++) scans[q] = new QueryScan(metric, queries[q], new TopRows(metric, k, threshold));
+        for (int q = 0; q < scans.length; q++) {
+            scans[q] = new QueryScan(metric, queries[q], new TopRows(metric, k, threshold));
+        }
         for (SearchedPart part : SearchedPart.of(filteredRows)) {
             if (part.size() == 0) continue;
-            QueryScan[] toScan = beam > 0 && part.prefersGraph(beam) && part.part() instanceof SegmentView segment && GraphSearch.hasGraph(segment.reader(), metric)
-                    ? searchGraph(segment, part, metric, scans, k, beam)
-                    : scans;
+            QueryScan[] toScan =
+                    beam > 0
+                                    && part.prefersGraph(beam)
+                                    && part.part() instanceof SegmentView segment
+                                    && GraphSearch.hasGraph(segment.reader(), metric)
+                            ? searchGraph(segment, part, metric, scans, k, beam)
+                            : scans;
             if (toScan.length > 0) scan(part, metric, toScan, k);
         }
         return Arrays.stream(scans).map(scan -> scan.top.bestFirst()).toList();
@@ -75,13 +95,20 @@ final class ExactSearch {
 
     /** Searches the segment's graph and returns the queries that must fall back to a scan. */
     private static QueryScan[] searchGraph(
-            SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k, int beam)
+            SegmentView segment,
+            SearchedPart part,
+            Metric metric,
+            QueryScan[] scans,
+            int k,
+            int beam)
             throws IOException {
         var toScan = new ArrayList<QueryScan>();
         PartRows rows = segment.rows();
         Bits accepted = part.bits();
         for (QueryScan scan : scans) {
-            int[] candidates = GraphSearch.candidates(segment.reader(), scan.query, beam, k, accepted, part.size());
+            int[] candidates =
+                    GraphSearch.candidates(
+                            segment.reader(), scan.query, beam, k, accepted, part.size());
             if (candidates == null) {
                 toScan.add(scan);
                 continue;
@@ -93,8 +120,11 @@ final class ExactSearch {
             double tolerance = GraphSearch.duplicateTolerance(metric, segment.dimension());
             for (int doc : candidates) {
                 IntStream duplicates = GraphSearch.duplicatesOf(segment.reader(), doc);
-                if (duplicates == null || !scan.isCompetitive(rows.vector(doc), tolerance)) continue;
-                for (PrimitiveIterator.OfInt iterator = duplicates.iterator(); iterator.hasNext(); ) {
+                if (duplicates == null || !scan.isCompetitive(rows.vector(doc), tolerance)) {
+                    continue;
+                }
+                for (PrimitiveIterator.OfInt iterator = duplicates.iterator();
+                        iterator.hasNext(); ) {
                     int duplicate = iterator.nextInt();
                     if (part.accepts(duplicate)) scan.score(part, rows, duplicate);
                 }
@@ -103,44 +133,78 @@ final class ExactSearch {
         return toScan.toArray(QueryScan[]::new);
     }
 
-    private void scan(SearchedPart part, Metric metric, QueryScan[] scans, int k) throws IOException {
+    private void scan(SearchedPart part, Metric metric, QueryScan[] scans, int k)
+            throws IOException {
         if (part.isSparse() || !ScanOptions.supports(metric)) {
             scoreEachRow(part, scans);
             return;
         }
-        SegmentVectors quantized = part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
-        if (quantized != null) scanQuantized(quantized, (SegmentView) part.part(), part, metric, scans, k);
-        else scanBlocks(part, metric, scans);
+        SegmentVectors quantized =
+                part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
+        if (quantized != null) {
+            scanQuantized(quantized, (SegmentView) part.part(), part, metric, scans, k);
+        } else {
+            scanBlocks(part, metric, scans);
+        }
     }
 
-    private void scanQuantized(SegmentVectors quantized, SegmentView segment, SearchedPart part, Metric metric, QueryScan[] scans, int k)
+    private void scanQuantized(
+            SegmentVectors quantized,
+            SegmentView segment,
+            SearchedPart part,
+            Metric metric,
+            QueryScan[] scans,
+            int k)
             throws IOException {
         // All queries share one pass, so use the loosest of their thresholds.
         float worstScore = scans[0].top.worstAcceptableScore();
-        for (QueryScan scan : scans) worstScore = metric.compareScores(scan.top.worstAcceptableScore(), worstScore) > 0 ? scan.top.worstAcceptableScore() : worstScore;
-        var options = new ScanOptions(metric, k, part, new ScoreFloor(worstScore), new KeyOrder(segment));
-        var found = flat.searchAll(quantized, Arrays.stream(scans).map(scan -> scan.query).toList(), options);
+        for (QueryScan scan : scans) {
+            worstScore =
+                    metric.compareScores(scan.top.worstAcceptableScore(), worstScore) > 0
+                            ? scan.top.worstAcceptableScore()
+                            : worstScore;
+        }
+        var options =
+                new ScanOptions(metric, k, part, new ScoreFloor(worstScore), new KeyOrder(segment));
+        var found =
+                flat.searchAll(
+                        quantized, Arrays.stream(scans).map(scan -> scan.query).toList(), options);
         PartRows rows = segment.rows();
-        for (int q = 0; q < scans.length; q++) scans[q].offerAll(part, rows, found.get(q).rows(), found.get(q).scores());
+        for (int q = 0; q < scans.length; q++) {
+            scans[q].offerAll(part, rows, found.get(q).rows(), found.get(q).scores());
+        }
     }
 
-    private void scanBlocks(SearchedPart part, Metric metric, QueryScan[] scans) throws IOException {
+    private void scanBlocks(SearchedPart part, Metric metric, QueryScan[] scans)
+            throws IOException {
         List<ViewPart.VectorBlock> blocks = part.part().vectorBlocks();
         float[][] queries = Arrays.stream(scans).map(scan -> scan.query).toArray(float[][]::new);
         if (blocks != null) {
             var scan = new BlockScan(part, metric, part.part().elements(), queries, scans);
-            for (ViewPart.VectorBlock block : blocks) scan.run(block.memory(), block.from(), block.rows());
+            for (ViewPart.VectorBlock block : blocks) {
+                scan.run(block.memory(), block.from(), block.rows());
+            }
             return;
         }
         var scan = new BlockScan(part, metric, ElementType.FLOAT32, queries, scans);
         int dimension = queries[0].length;
-        // Kernels must only ever see off-heap memory. A single heap array would make their compiled code several times slower for all callers.
+        // Kernels must only ever see off-heap memory. A single heap array would make their compiled
+        // code several times slower for all callers.
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment buffer = arena.allocate((long) scan.blockRows * dimension * Float.BYTES, Float.BYTES);
+            MemorySegment buffer =
+                    arena.allocate((long) scan.blockRows * dimension * Float.BYTES, Float.BYTES);
             int size = part.part().size();
             for (int from = 0; from < size; from += scan.blockRows) {
                 int count = Math.min(scan.blockRows, size - from);
-                for (int r = 0; r < count; r++) MemorySegment.copy(scan.rows.vector(from + r), 0, buffer, FLOAT, (long) r * dimension * Float.BYTES, dimension);
+                for (int r = 0; r < count; r++) {
+                    MemorySegment.copy(
+                            scan.rows.vector(from + r),
+                            0,
+                            buffer,
+                            FLOAT,
+                            (long) r * dimension * Float.BYTES,
+                            dimension);
+                }
                 scan.run(buffer, from, count);
             }
         }
@@ -168,8 +232,16 @@ final class ExactSearch {
         private final double largestNorm;
         private final float[][] out;
 
-        /** @param elements the storage type of the rows to scan */
-        BlockScan(SearchedPart part, Metric metric, ElementType elements, float[][] queries, QueryScan[] scans) throws IOException {
+        /**
+         * @param elements the storage type of the rows to scan
+         */
+        BlockScan(
+                SearchedPart part,
+                Metric metric,
+                ElementType elements,
+                float[][] queries,
+                QueryScan[] scans)
+                throws IOException {
             kernel = kernels.newKernel(elements);
             this.part = part;
             this.metric = metric;
@@ -183,17 +255,25 @@ final class ExactSearch {
             out = new float[queries.length][blockRows];
         }
 
-        /** @param memory the vectors of {@code count} rows, starting with row number {@code first} */
+        /**
+         * @param memory the vectors of {@code count} rows, starting with row number {@code first}
+         */
         void run(MemorySegment memory, int first, int count) throws IOException {
             for (int done = 0; done < count; done += blockRows) {
                 int block = Math.min(blockRows, count - done);
                 long offset = (long) done * rowBytes;
-                if (metric == Metric.L2) kernel.squaredDistances(memory, offset, block, queries, out);
-                else kernel.innerProducts(memory, offset, block, queries, out);
+                if (metric == Metric.L2) {
+                    kernel.squaredDistances(memory, offset, block, queries, out);
+                } else {
+                    kernel.innerProducts(memory, offset, block, queries, out);
+                }
                 for (int q = 0; q < scans.length; q++) {
                     switch (metric) {
-                        case IP -> scans[q].innerProducts(part, rows, first + done, block, out[q], largestNorm);
-                        case L2 -> scans[q].squaredDistances(part, rows, first + done, block, out[q]);
+                        case IP ->
+                                scans[q].innerProducts(
+                                        part, rows, first + done, block, out[q], largestNorm);
+                        case L2 ->
+                                scans[q].squaredDistances(part, rows, first + done, block, out[q]);
                         default -> scans[q].cosines(part, rows, first + done, block, out[q], norms);
                     }
                 }
@@ -214,12 +294,21 @@ final class ExactSearch {
             this.query = query;
             this.distance = Distances.of(metric);
             this.norm = SegmentNorms.norm(query);
-            this.error = ScanKernel.errorBound(query.length) * 1.01; // The extra 1% covers rounding in the norms and bounds.
+            // The extra 1% covers rounding in the norms and bounds.
+            this.error = ScanKernel.errorBound(query.length) * 1.01;
             this.top = top;
         }
 
-        /** @param largest the largest norm of any vector in the part */
-        void innerProducts(SearchedPart part, PartRows rows, int from, int count, float[] results, double largest)
+        /**
+         * @param largest the largest norm of any vector in the part
+         */
+        void innerProducts(
+                SearchedPart part,
+                PartRows rows,
+                int from,
+                int count,
+                float[] results,
+                double largest)
                 throws IOException {
             double slack = error * norm * largest + Float.MIN_NORMAL;
             float cutoff = innerProductCutoff(slack);
@@ -234,7 +323,9 @@ final class ExactSearch {
             return Math.nextDown((float) (worstScore - slack - Math.abs(worstScore) * 0x1p-23));
         }
 
-        void squaredDistances(SearchedPart part, PartRows rows, int from, int count, float[] results) throws IOException {
+        void squaredDistances(
+                SearchedPart part, PartRows rows, int from, int count, float[] results)
+                throws IOException {
             float cutoff = squaredDistanceCutoff();
             for (int r = 0; r < count; r++) {
                 if (results[r] > cutoff || !part.accepts(from + r)) continue;
@@ -243,14 +334,26 @@ final class ExactSearch {
         }
 
         private float squaredDistanceCutoff() {
-            return Math.nextUp((float) (top.worstAcceptableScore() * (1 + 2 * error) + query.length * (double) Float.MIN_NORMAL));
+            return Math.nextUp(
+                    (float)
+                            (top.worstAcceptableScore() * (1 + 2 * error)
+                                    + query.length * (double) Float.MIN_NORMAL));
         }
 
-        void cosines(SearchedPart part, PartRows rows, int from, int count, float[] results, float[] norms)
+        void cosines(
+                SearchedPart part,
+                PartRows rows,
+                int from,
+                int count,
+                float[] results,
+                float[] norms)
                 throws IOException {
             double cutoff = cosineCutoff();
             for (int r = 0; r < count; r++) {
-                if (isBelow(results[r], cutoff * norms[from + r] - Float.MIN_NORMAL) || !part.accepts(from + r)) continue;
+                if (isBelow(results[r], cutoff * norms[from + r] - Float.MIN_NORMAL)
+                        || !part.accepts(from + r)) {
+                    continue;
+                }
                 if (score(part, rows, from + r)) cutoff = cosineCutoff();
             }
         }
@@ -260,33 +363,57 @@ final class ExactSearch {
             return (1 - top.worstAcceptableScore() - 2 * error - 0x1p-20) * norm;
         }
 
-        /** Returns whether a result is safely below the cutoff. Overflow proves nothing: a partial sum can be NaN or infinite although the exact sum is finite, and the cutoff can overflow too. */
+        /**
+         * Returns whether a result is safely below the cutoff. Overflow proves nothing: a partial
+         * sum can be NaN or infinite although the exact sum is finite, and the cutoff can overflow
+         * too.
+         */
         private static boolean isBelow(float result, double cutoff) {
-            return result < cutoff && result != Float.NEGATIVE_INFINITY && cutoff != Double.POSITIVE_INFINITY;
+            return result < cutoff
+                    && result != Float.NEGATIVE_INFINITY
+                    && cutoff != Double.POSITIVE_INFINITY;
         }
 
         /** Offers rows with their exact scores, in any order. */
-        void offerAll(SearchedPart part, PartRows rows, int[] found, float[] scores) throws IOException {
+        void offerAll(SearchedPart part, PartRows rows, int[] found, float[] scores)
+                throws IOException {
             // Sort by row number, because keys are read fastest in that order.
-            long[] rowsAndIndexes = IntStream.range(0, found.length).mapToLong(i -> (long) found[i] << 32 | i).sorted().toArray();
+            long[] rowsAndIndexes =
+                    IntStream.range(0, found.length)
+                            .mapToLong(i -> (long) found[i] << 32 | i)
+                            .sorted()
+                            .toArray();
             for (long packed : rowsAndIndexes) {
                 int row = (int) (packed >>> 32);
                 float score = scores[(int) packed];
-                if (top.admits(score)) top.offer(new TopRows.Hit(score, part.partIndex(), row, BytesRef.deepCopyOf(rows.key(row))));
+                if (top.admits(score)) {
+                    top.offer(
+                            new TopRows.Hit(
+                                    score,
+                                    part.partIndex(),
+                                    row,
+                                    BytesRef.deepCopyOf(rows.key(row))));
+                }
             }
         }
 
-        /** Returns whether a row could enter the best k if its score is within the tolerance of this vector's. */
+        /**
+         * Returns whether a row could enter the best k if its score is within the tolerance of this
+         * vector's.
+         */
         boolean isCompetitive(float[] vector, double tolerance) {
             double score = distance.between(query, vector);
-            return top.admits((float) (score - tolerance)) || top.admits((float) (score + tolerance));
+            return top.admits((float) (score - tolerance))
+                    || top.admits((float) (score + tolerance));
         }
 
         /** Scores a row exactly and returns whether it was admitted to the best k. */
         boolean score(SearchedPart part, PartRows rows, int row) throws IOException {
             float score = (float) distance.between(query, rows.vector(row));
             if (!top.admits(score)) return false;
-            top.offer(new TopRows.Hit(score, part.partIndex(), row, BytesRef.deepCopyOf(rows.key(row))));
+            top.offer(
+                    new TopRows.Hit(
+                            score, part.partIndex(), row, BytesRef.deepCopyOf(rows.key(row))));
             return true;
         }
     }

@@ -3,11 +3,16 @@ package io.lynse.engine.search;
 import io.lynse.engine.index.kernels.TieOrder;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+
 import org.apache.lucene.util.BytesRef;
 
-/** Breaks score ties by row id. One row is usually compared with many rows in ascending order, so each side of the comparison has its own reader and caches its last key. Not thread-safe. */
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Breaks score ties by row id. One row is usually compared with many rows in ascending order, so
+ * each side of the comparison has its own reader and caches its last key. Not thread-safe.
+ */
 final class KeyOrder implements TieOrder {
 
     private final Side left;
@@ -18,7 +23,9 @@ final class KeyOrder implements TieOrder {
         right = new Side(segment);
     }
 
-    /** @throws UncheckedIOException if the files cannot be read */
+    /**
+     * @throws UncheckedIOException if the files cannot be read
+     */
     @Override
     public int compare(int a, int b) {
         try {

@@ -4,8 +4,15 @@ import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.KernelWarmUp;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.MemtableView;
-import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+
+import org.apache.lucene.index.IndexReader.CacheHelper;
+import org.apache.lucene.index.LeafReader;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -15,16 +22,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.lucene.index.IndexReader.CacheHelper;
-import org.apache.lucene.index.LeafReader;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * An optional cache of the quantized vectors of this node's segments. The first search that could use an entry requests it and scans the full vectors. A background thread then quantizes the segment.
+ * An optional cache of the quantized vectors of this node's segments. The first search that could
+ * use an entry requests it and scans the full vectors. A background thread then quantizes the
+ * segment.
  *
- * <p>An entry is keyed by the Lucene <em>core</em>, which all views of a segment share regardless of deletions. It is freed when Lucene closes the core. That cannot happen during a search, which retains its view, or during quantization, which retains the segment. Thread-safe.
+ * <p>An entry is keyed by the Lucene <em>core</em>, which all views of a segment share regardless
+ * of deletions. It is freed when Lucene closes the core. That cannot happen during a search, which
+ * retains its view, or during quantization, which retains the segment. Thread-safe.
  */
 public final class QuantizedVectorCache implements AutoCloseable {
 
@@ -33,10 +39,17 @@ public final class QuantizedVectorCache implements AutoCloseable {
     /** The maximum number of queued segments. The next search requests a rejected segment again. */
     private static final int QUEUE_MAX = 1_024;
 
-    /** The size threshold once the kernels have been compiled for another segment. Single-row writes leave rows in segments of this size for a long time, and each would take four times longer to scan without quantization. */
+    /**
+     * The size threshold once the kernels have been compiled for another segment. Single-row writes
+     * leave rows in segments of this size for a long time, and each would take four times longer to
+     * scan without quantization.
+     */
     private static final int WARM_ROWS_MIN = 1_024;
 
-    /** The state of one segment. It is pending while {@code ready} is null, unless quantization failed. Failures are not retried. */
+    /**
+     * The state of one segment. It is pending while {@code ready} is null, unless quantization
+     * failed. Failures are not retried.
+     */
     private static final class CacheEntry {
         volatile @Nullable SegmentVectors ready;
         volatile boolean failed;
@@ -55,30 +68,59 @@ public final class QuantizedVectorCache implements AutoCloseable {
     public QuantizedVectorCache(QuantizationSettings settings) {
         this.settings = settings;
         enabled = settings.bytesMax() > 0 && FlatScanner.isAvailable();
-        executor = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX),
-                Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name("lynse-copies").factory());
+        executor =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(QUEUE_MAX),
+                        Thread.ofPlatform()
+                                .daemon()
+                                .priority(Thread.MIN_PRIORITY)
+                                .name("lynse-copies")
+                                .factory());
     }
 
-    /** Returns the segment's vectors if they are quantized, and otherwise requests quantization and returns null. Does not block. The result is valid while the caller retains the view. */
+    /**
+     * Returns the segment's vectors if they are quantized, and otherwise requests quantization and
+     * returns null. Does not block. The result is valid while the caller retains the view.
+     */
     @Nullable SegmentVectors find(SegmentView segment) {
         MemorySegment mapped = segment.vectors().memory();
         CacheHelper core = segment.reader().getCoreCacheHelper();
-        int rowsMin = anyQuantized ? Math.min(settings.rowsMin(), WARM_ROWS_MIN) : settings.rowsMin();
+        int rowsMin =
+                anyQuantized ? Math.min(settings.rowsMin(), WARM_ROWS_MIN) : settings.rowsMin();
         if (!enabled || segment.size() < rowsMin || mapped == null || core == null) return null;
         CacheEntry entry = byCore.get(core.getKey());
-        if (entry == null) requestQuantization(segment.reader(), core, new SegmentVectors(mapped, segment.elements(), segment.size(), segment.dimension()));
+        if (entry == null) {
+            requestQuantization(
+                    segment.reader(),
+                    core,
+                    new SegmentVectors(
+                            mapped, segment.elements(), segment.size(), segment.dimension()));
+        }
         return entry == null ? null : entry.ready;
     }
 
-    /** Returns how much data one exact search reads. Like a search, this requests any missing quantization. */
+    /**
+     * Returns how much data one exact search reads. Like a search, this requests any missing
+     * quantization.
+     */
     public ScanCost cost(ReadView view) {
         long read = 0;
         for (SegmentView segment : view.segments()) {
             SegmentVectors quantized = find(segment);
-            read += quantized != null ? quantized.quantizedBytes() : (long) segment.size() * segment.dimension() * segment.elements().bytes();
+            read +=
+                    quantized != null
+                            ? quantized.quantizedBytes()
+                            : (long) segment.size()
+                                    * segment.dimension()
+                                    * segment.elements().bytes();
         }
-        for (MemtableView memtable : view.memtables()) read += (long) memtable.size() * view.dimension() * memtable.elements().bytes();
+        for (MemtableView memtable : view.memtables()) {
+            read += (long) memtable.size() * view.dimension() * memtable.elements().bytes();
+        }
         return new ScanCost(read, pending());
     }
 
@@ -89,10 +131,15 @@ public final class QuantizedVectorCache implements AutoCloseable {
 
     /** Returns the number of segments that are waiting for quantization. */
     public long pending() {
-        return byCore.values().stream().filter(entry -> entry.ready == null && !entry.failed).count();
+        return byCore.values().stream()
+                .filter(entry -> entry.ready == null && !entry.failed)
+                .count();
     }
 
-    /** Stops quantizing and waits until the running task is cancelled. Existing entries live as long as their segments. */
+    /**
+     * Stops quantizing and waits until the running task is cancelled. Existing entries live as long
+     * as their segments.
+     */
     @Override
     public void close() {
         closing = true;
@@ -108,15 +155,19 @@ public final class QuantizedVectorCache implements AutoCloseable {
         if (interrupted) Thread.currentThread().interrupt();
     }
 
-    /** Starts the kernel warm-up in the background, so that the first quantization need not wait for it. */
+    /**
+     * Starts the kernel warm-up in the background, so that the first quantization need not wait for
+     * it.
+     */
     public void startWarmUp() {
         if (!enabled) return;
         try {
             warmingUp = true;
-            executor.execute(() -> {
-                warmUp();
-                warmingUp = false;
-            });
+            executor.execute(
+                    () -> {
+                        warmUp();
+                        warmingUp = false;
+                    });
         } catch (RejectedExecutionException rejected) {
             warmingUp = false; // The first quantization, if any, does the warm-up instead.
         }
@@ -137,9 +188,11 @@ public final class QuantizedVectorCache implements AutoCloseable {
         }
     }
 
-    private void quantize(LeafReader reader, CacheHelper core, SegmentVectors vectors, CacheEntry entry) {
+    private void quantize(
+            LeafReader reader, CacheHelper core, SegmentVectors vectors, CacheEntry entry) {
         if (!reader.tryIncRef()) {
-            // This reader is closed. A search on a later reader of the segment will request it again.
+            // This reader is closed. A search on a later reader of the segment will request it
+            // again.
             byCore.remove(core.getKey());
             return;
         }
@@ -150,7 +203,10 @@ public final class QuantizedVectorCache implements AutoCloseable {
             }
             buildEntry(core, vectors, entry);
         } catch (Exception failure) {
-            log.atWarn().addKeyValue("segment", reader).setCause(failure).log("failed to release segment after quantization");
+            log.atWarn()
+                    .addKeyValue("segment", reader)
+                    .setCause(failure)
+                    .log("failed to release segment after quantization");
         }
     }
 
@@ -158,10 +214,11 @@ public final class QuantizedVectorCache implements AutoCloseable {
         try {
             warmUp();
             vectors.prepare(() -> closing);
-            core.addClosedListener(key -> {
-                byCore.remove(key);
-                free(vectors);
-            });
+            core.addClosedListener(
+                    key -> {
+                        byCore.remove(key);
+                        free(vectors);
+                    });
             entry.ready = vectors;
             anyQuantized = true;
         } catch (CancellationException closed) {
@@ -170,7 +227,10 @@ public final class QuantizedVectorCache implements AutoCloseable {
             entry.failed = true;
             free(vectors);
             core.addClosedListener(byCore::remove);
-            log.atWarn().addKeyValue("rows", vectors.rows()).setCause(failure).log("failed to quantize segment; its searches will be slower");
+            log.atWarn()
+                    .addKeyValue("rows", vectors.rows())
+                    .setCause(failure)
+                    .log("failed to quantize segment; its searches will be slower");
         }
     }
 
@@ -185,12 +245,18 @@ public final class QuantizedVectorCache implements AutoCloseable {
         return false;
     }
 
-    /** Warms up the kernels before the first quantized scan. Until they are compiled, they are slower than the scan that they replace. */
+    /**
+     * Warms up the kernels before the first quantized scan. Until they are compiled, they are
+     * slower than the scan that they replace.
+     */
     private void warmUp() {
         if (warm || settings.warmUp().isZero()) return;
         warm = true;
         KernelWarmUp.Outcome outcome = KernelWarmUp.run(settings.warmUp(), () -> closing);
-        log.atInfo().addKeyValue("rounds", outcome.rounds()).addKeyValue("spent", outcome.spent()).addKeyValue("settled", outcome.settled())
+        log.atInfo()
+                .addKeyValue("rounds", outcome.rounds())
+                .addKeyValue("spent", outcome.spent())
+                .addKeyValue("settled", outcome.settled())
                 .log("kernels warmed up");
     }
 }

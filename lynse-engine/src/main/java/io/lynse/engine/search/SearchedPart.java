@@ -3,14 +3,16 @@ package io.lynse.engine.search;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.AcceptRows;
-import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.memtable.SegmentView;
-import java.util.List;
-import java.util.stream.IntStream;
+import io.lynse.engine.memtable.ViewPart;
+
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One part of a view, with the rows that a search may return: the live rows that match the filter.
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param selected the rows that match the filter, or null if there is no filter
  * @param size an upper bound for the number of rows that may be returned
  */
-record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected, int size) implements AcceptRows {
+record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected, int size)
+        implements AcceptRows {
 
     /** Scoring one row individually takes as long as scanning this many. */
     private static final int ROWS_PER_SCORE = 10;
@@ -29,12 +32,23 @@ record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected
 
     static List<SearchedPart> of(FilteredRows filteredRows) {
         List<ViewPart> parts = filteredRows.view().parts();
-        return IntStream.range(0, parts.size()).mapToObj(partIndex -> of(parts.get(partIndex), partIndex, filteredRows.selected(partIndex))).toList();
+        return IntStream.range(0, parts.size())
+                .mapToObj(
+                        partIndex ->
+                                of(
+                                        parts.get(partIndex),
+                                        partIndex,
+                                        filteredRows.selected(partIndex)))
+                .toList();
     }
 
     private static SearchedPart of(ViewPart part, int partIndex, @Nullable FixedBitSet selected) {
         int live = part instanceof SegmentView segment ? segment.maxLiveRows() : part.size();
-        return new SearchedPart(part, partIndex, selected, selected == null ? live : Math.min(live, selected.cardinality()));
+        return new SearchedPart(
+                part,
+                partIndex,
+                selected,
+                selected == null ? live : Math.min(live, selected.cardinality()));
     }
 
     @Override
@@ -57,14 +71,19 @@ record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected
         return selected != null && (long) size * ROWS_PER_SCORE < part.size();
     }
 
-    /** Returns whether a graph search is faster than a scan. The more selective the filter, the more nodes a graph search must visit. */
+    /**
+     * Returns whether a graph search is faster than a scan. The more selective the filter, the more
+     * nodes a graph search must visit.
+     */
     boolean prefersGraph(int beam) {
         return selected == null || size > GraphSearch.expectedVisits(beam) * ROWS_PER_VISIT;
     }
 
     /** Returns the accepted rows for a graph search, or null if all rows are accepted. */
     @Nullable Bits bits() {
-        if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) return null;
+        if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) {
+            return null;
+        }
         return new Bits() {
             @Override
             public boolean get(int row) {

@@ -19,20 +19,31 @@ import io.lynse.model.RowId;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
-/** Runs queries against one view. HNSW modes use the graphs, and all other index modes use exact search. Thread-safe. */
+/**
+ * Runs queries against one view. HNSW modes use the graphs, and all other index modes use exact
+ * search. Thread-safe.
+ */
 public final class Searcher {
 
-    /** The minimum number of queries per scan. Splitting smaller batches across threads would only read the vectors more often. */
+    /**
+     * The minimum number of queries per scan. Splitting smaller batches across threads would only
+     * read the vectors more often.
+     */
     private static final int QUERIES_PER_SCAN = 4;
 
-    /** A hit's fields are copied about this often: read, collected in a growing buffer, and converted to text. */
+    /**
+     * A hit's fields are copied about this often: read, collected in a growing buffer, and
+     * converted to text.
+     */
     private static final long FIELD_COPIES = 4;
 
     private final ComputePool pool;
@@ -53,12 +64,24 @@ public final class Searcher {
      * @return one result per query, in order
      * @throws LynseException Overloaded or Unavailable
      */
-    public List<Hits> search(FilteredRows filteredRows, Metric metric, @Nullable HnswIndex index, float[][] queries, Query.Options options, RequestMemory memory) {
+    public List<Hits> search(
+            FilteredRows filteredRows,
+            Metric metric,
+            @Nullable HnswIndex index,
+            float[][] queries,
+            Query.Options options,
+            RequestMemory memory) {
         ReadView view = filteredRows.view();
-        if (options.k() == 0 || view.counts().live() == 0) return Arrays.stream(queries).map(query -> Hits.NONE).toList();
+        if (options.k() == 0 || view.counts().live() == 0) {
+            return Arrays.stream(queries).map(query -> Hits.NONE).toList();
+        }
         view.recordScan(queries.length);
         int beam = beam(metric, index, options);
-        int taskCount = Math.clamp(beam > 0 ? queries.length : queries.length / QUERIES_PER_SCAN, 1, pool.threads());
+        int taskCount =
+                Math.clamp(
+                        beam > 0 ? queries.length : queries.length / QUERIES_PER_SCAN,
+                        1,
+                        pool.threads());
         var tasks = new ArrayList<Callable<List<Hits>>>(taskCount);
         for (int task = 0; task < taskCount; task++) {
             int from = (int) ((long) queries.length * task / taskCount);
@@ -69,7 +92,10 @@ public final class Searcher {
         return pool.invokeAll(tasks).stream().flatMap(List::stream).toList();
     }
 
-    /** Returns an upper bound for the live rows that a graph search must still scan, because no graph for the metric covers them. */
+    /**
+     * Returns an upper bound for the live rows that a graph search must still scan, because no
+     * graph for the metric covers them.
+     */
     public static long unlinkedRows(ReadView view, Metric metric) {
         long rows = 0;
         for (SegmentView segment : view.segments()) {
@@ -79,24 +105,46 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    /** Returns the number of candidates to take from each graph, or 0 to scan all rows. A threshold search can have many hits, so it is always exact. */
+    /**
+     * Returns the number of candidates to take from each graph, or 0 to scan all rows. A threshold
+     * search can have many hits, so it is always exact.
+     */
     private static int beam(Metric metric, @Nullable HnswIndex index, Query.Options options) {
-        if (index == null || index.graph().metric() != metric || options.threshold().isPresent()) return 0;
+        if (index == null || index.graph().metric() != metric || options.threshold().isPresent()) {
+            return 0;
+        }
         return Math.max(options.k(), Math.max(options.beam(), index.beam()));
     }
 
-    private List<Hits> runQueries(FilteredRows filteredRows, Metric metric, float[][] queries, Query.Options options, int beam, RequestMemory memory) throws IOException {
+    private List<Hits> runQueries(
+            FilteredRows filteredRows,
+            Metric metric,
+            float[][] queries,
+            Query.Options options,
+            int beam,
+            RequestMemory memory)
+            throws IOException {
         ReadView view = filteredRows.view();
-        return view.runRetained(() -> {
-            var results = new ArrayList<Hits>(queries.length);
-            for (List<TopRows.Hit> found : exact.run(filteredRows, metric, queries, options.k(), beam, options.threshold())) {
-                results.add(hits(view, found, options.withFields(), memory));
-            }
-            return results;
-        });
+        return view.runRetained(
+                () -> {
+                    var results = new ArrayList<Hits>(queries.length);
+                    for (List<TopRows.Hit> found :
+                            exact.run(
+                                    filteredRows,
+                                    metric,
+                                    queries,
+                                    options.k(),
+                                    beam,
+                                    options.threshold())) {
+                        results.add(hits(view, found, options.withFields(), memory));
+                    }
+                    return results;
+                });
     }
 
-    private static Hits hits(ReadView view, List<TopRows.Hit> found, boolean withFields, RequestMemory memory) throws IOException {
+    private static Hits hits(
+            ReadView view, List<TopRows.Hit> found, boolean withFields, RequestMemory memory)
+            throws IOException {
         var scores = new float[found.size()];
         var ids = new ArrayList<RowId>(scores.length);
         var fields = new ArrayList<@Nullable Fields>();

@@ -1,13 +1,18 @@
 package io.lynse.engine.search;
 
 import io.lynse.model.index.Metric;
+
+import org.apache.lucene.util.BytesRef;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.PriorityQueue;
-import org.apache.lucene.util.BytesRef;
 
-/** Collects the best k rows. Ties, including at the k-th position, go to the smaller id, so the result does not depend on the order in which rows are offered. Not thread-safe. */
+/**
+ * Collects the best k rows. Ties, including at the k-th position, go to the smaller id, so the
+ * result does not depend on the order in which rows are offered. Not thread-safe.
+ */
 final class TopRows {
 
     /**
@@ -23,16 +28,24 @@ final class TopRows {
     private final Comparator<Hit> bestFirst;
     private final PriorityQueue<Hit> worstFirst;
 
-    /** @param threshold the worst acceptable score. It is compared as float32, so that a client that passes back a returned score finds that row. */
+    /**
+     * @param threshold the worst acceptable score. It is compared as float32, so that a client that
+     *     passes back a returned score finds that row.
+     */
     TopRows(Metric metric, int k, OptionalDouble threshold) {
         this.metric = metric;
         this.k = k;
         this.threshold = threshold;
-        this.bestFirst = ((Comparator<Hit>) (a, b) -> metric.compareScores(a.score, b.score)).thenComparing(Hit::key);
+        this.bestFirst =
+                ((Comparator<Hit>) (a, b) -> metric.compareScores(a.score, b.score))
+                        .thenComparing(Hit::key);
         this.worstFirst = new PriorityQueue<>(bestFirst.reversed());
     }
 
-    /** Returns the worst score that can still enter the result, or the worst possible infinity if any score can. */
+    /**
+     * Returns the worst score that can still enter the result, or the worst possible infinity if
+     * any score can.
+     */
     float worstAcceptableScore() {
         if (worstFirst.size() == k) {
             float worst = worstFirst.element().score;
@@ -45,8 +58,12 @@ final class TopRows {
 
     /** Returns whether a row with this score can enter the result. The id decides a tie. */
     boolean admits(float score) {
-        if (threshold.isPresent() && !(metric.compareScores(score, (float) threshold.getAsDouble()) <= 0)) return false;
-        return worstFirst.size() < k || metric.compareScores(score, worstFirst.element().score) <= 0;
+        if (threshold.isPresent()
+                && !(metric.compareScores(score, (float) threshold.getAsDouble()) <= 0)) {
+            return false;
+        }
+        return worstFirst.size() < k
+                || metric.compareScores(score, worstFirst.element().score) <= 0;
     }
 
     /** Adds a row for which {@link #admits} returned true. */

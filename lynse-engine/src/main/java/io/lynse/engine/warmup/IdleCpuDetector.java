@@ -1,6 +1,7 @@
 package io.lynse.engine.warmup;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import java.lang.management.ManagementFactory;
 import java.util.function.DoubleSupplier;
 
@@ -15,7 +16,8 @@ public final class IdleCpuDetector {
     /**
      * Creates a detector from two load sources.
      *
-     * @param machineLoad the CPU load from 0 to 1 since the previous call, or negative if not known yet
+     * @param machineLoad the CPU load from 0 to 1 since the previous call, or negative if not known
+     *     yet
      * @param processLoad the part of that load caused by this process
      */
     IdleCpuDetector(DoubleSupplier machineLoad, DoubleSupplier processLoad) {
@@ -24,7 +26,8 @@ public final class IdleCpuDetector {
     }
 
     public static IdleCpuDetector ofThisMachine() {
-        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        OperatingSystemMXBean system =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return new IdleCpuDetector(system::getCpuLoad, system::getProcessCpuLoad);
     }
 
@@ -35,7 +38,10 @@ public final class IdleCpuDetector {
         return machine >= 0 && process >= 0 && machine - process <= LOAD_MAX;
     }
 
-    /** Returns whether all processes, including this one, used at most half of the CPU since the last call. */
+    /**
+     * Returns whether all processes, including this one, used at most half of the CPU since the
+     * last call.
+     */
     boolean isIdle() {
         double machine = machineLoad.getAsDouble();
         return machine >= 0 && machine <= LOAD_MAX;

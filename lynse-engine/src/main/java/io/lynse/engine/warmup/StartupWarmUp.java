@@ -1,6 +1,7 @@
 package io.lynse.engine.warmup;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.collection.Collection;
@@ -21,6 +22,11 @@ import io.lynse.model.field.Fields;
 import io.lynse.storage.entry.Operation;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,16 +40,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Triggers JIT compilation of the write path before the first write arrives. A cold JVM needs twice the CPU for the first 60,000 rows.
+ * Triggers JIT compilation of the write path before the first write arrives. A cold JVM needs twice
+ * the CPU for the first 60,000 rows.
  *
- * <p>Synthetic rows are decoded, applied and flushed into a scratch collection, without a log and without fsync. The collection always uses the same directory, so that startup removes what a killed process left behind. The warm-up costs about 1.6 CPU-seconds, mostly in the compiler. It therefore runs only while other processes use at most half of the CPU, and stops when real work arrives or the wait times out.
+ * <p>Synthetic rows are decoded, applied and flushed into a scratch collection, without a log and
+ * without fsync. The collection always uses the same directory, so that startup removes what a
+ * killed process left behind. The warm-up costs about 1.6 CPU-seconds, mostly in the compiler. It
+ * therefore runs only while other processes use at most half of the CPU, and stops when real work
+ * arrives or the wait times out.
  *
- * <p>The exact search kernels are warmed up next. If real work has already begun, that happens at the first idle moment, because a replica may receive no search until it is promoted.
+ * <p>The exact search kernels are warmed up next. If real work has already begun, that happens at
+ * the first idle moment, because a replica may receive no search until it is promoted.
  */
 public final class StartupWarmUp implements AutoCloseable {
 
@@ -67,7 +76,8 @@ public final class StartupWarmUp implements AutoCloseable {
     private final Runnable kernelWarmUp;
     private final Thread thread;
     private long lastSampleNanos; // when spare CPU was last observed, or 0 if there was none
-    private final CountDownLatch stop = new CountDownLatch(1); // not an interrupt, which would close Lucene's files
+    // Not an interrupt, which would close Lucene's files.
+    private final CountDownLatch stop = new CountDownLatch(1);
 
     /**
      * Creates a warm-up that is not started yet.
@@ -76,12 +86,18 @@ public final class StartupWarmUp implements AutoCloseable {
      * @param isBusy whether there is real work, which ends the write warm-up
      * @param kernelWarmUp warms up the search kernels afterwards
      */
-    public StartupWarmUp(Path directory, IdleCpuDetector cpu, BooleanSupplier isBusy, Runnable kernelWarmUp) {
+    public StartupWarmUp(
+            Path directory, IdleCpuDetector cpu, BooleanSupplier isBusy, Runnable kernelWarmUp) {
         this.directory = directory;
         this.cpu = cpu;
         this.isBusy = isBusy;
         this.kernelWarmUp = kernelWarmUp;
-        thread = Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name("lynse-warm-up").unstarted(this::run);
+        thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .priority(Thread.MIN_PRIORITY)
+                        .name("lynse-warm-up")
+                        .unstarted(this::run);
     }
 
     public void start() {
@@ -116,7 +132,9 @@ public final class StartupWarmUp implements AutoCloseable {
             } finally {
                 delete(directory);
             }
-            if (batches > 0) log.atInfo().addKeyValue("rows", batches * ROWS).log("write path warmed up");
+            if (batches > 0) {
+                log.atInfo().addKeyValue("rows", batches * ROWS).log("write path warmed up");
+            }
             if (batches == BATCHES && awaitSpareCpu() || awaitIdle()) kernelWarmUp.run();
         } catch (IOException | RuntimeException failure) {
             log.atWarn().setCause(failure).log("warm-up failed; the first writes will be slower");
@@ -129,13 +147,33 @@ public final class StartupWarmUp implements AutoCloseable {
      * @param shouldContinue checked before every batch
      */
     static int write(Path directory, BooleanSupplier shouldContinue) {
-        try (var flushes = new FlushScheduler(FlushThresholds.DEFAULT.withRows(FLUSH_ROWS), MEMTABLE_BYTES, 1, FlushObserver.NONE);
-                var collection = Collection.open(directory, COLLECTION, DIMENSION, ElementType.FLOAT32, Lsn.NONE, Lsn.NONE, flushes, null,
-                        new IndexScheduler(GraphBuilds.ofThisProcess()), Long.MAX_VALUE)) {
+        try (var flushes =
+                        new FlushScheduler(
+                                FlushThresholds.DEFAULT.withRows(FLUSH_ROWS),
+                                MEMTABLE_BYTES,
+                                1,
+                                FlushObserver.NONE);
+                var collection =
+                        Collection.open(
+                                directory,
+                                COLLECTION,
+                                DIMENSION,
+                                ElementType.FLOAT32,
+                                Lsn.NONE,
+                                Lsn.NONE,
+                                flushes,
+                                null,
+                                new IndexScheduler(GraphBuilds.ofThisProcess()),
+                                Long.MAX_VALUE)) {
             RowBatch rows = rows();
             for (int batch = 0; batch < BATCHES; batch++) {
                 if (!shouldContinue.getAsBoolean()) return batch;
-                var request = new RowBatch(WriteKind.ADD, rows.vectors(), Ids.range((long) batch * ROWS, ROWS), rows.fields());
+                var request =
+                        new RowBatch(
+                                WriteKind.ADD,
+                                rows.vectors(),
+                                Ids.range((long) batch * ROWS, ROWS),
+                                rows.fields());
                 collection.write(new Lsn(batch + 1L), roundTrip(request), batch + 1L);
             }
             collection.flush();
@@ -145,11 +183,19 @@ public final class StartupWarmUp implements AutoCloseable {
 
     /** Encodes and decodes a batch, as if it were read from the log. */
     private static RowBatch roundTrip(RowBatch request) {
-        ByteString message = Wire.writeRows(COLLECTION, request, 1, new byte[WRITE_ID_BYTES]).toByteString();
-        Operation entry = EntryDecoder.decode(EntryType.WRITE_ROWS.getNumber(), EntryDecoder.VERSION, message.asReadOnlyByteBuffer()).entry();
+        ByteString message =
+                Wire.writeRows(COLLECTION, request, 1, new byte[WRITE_ID_BYTES]).toByteString();
+        Operation entry =
+                EntryDecoder.decode(
+                                EntryType.WRITE_ROWS.getNumber(),
+                                EntryDecoder.VERSION,
+                                message.asReadOnlyByteBuffer())
+                        .entry();
         return switch (entry) {
             case VectorOperation.WriteRows(_, RowBatch batch, _) -> batch;
-            default -> throw new IllegalStateException("warm-up batch was decoded as another entry type: " + entry);
+            default ->
+                    throw new IllegalStateException(
+                            "warm-up batch was decoded as another entry type: " + entry);
         };
     }
 
@@ -159,17 +205,32 @@ public final class StartupWarmUp implements AutoCloseable {
         List<@Nullable Fields> fields = new ArrayList<>();
         for (int row = 0; row < ROWS; row++) {
             for (int i = 0; i < DIMENSION; i++) vectors[row][i] = (float) random.nextGaussian();
-            fields.add(Fields.of(Map.of("name", "row-" + row, "size", row, "text", "as long as a short description is")));
+            fields.add(
+                    Fields.of(
+                            Map.of(
+                                    "name",
+                                    "row-" + row,
+                                    "size",
+                                    row,
+                                    "text",
+                                    "as long as a short description is")));
         }
         return new RowBatch(WriteKind.ADD, Vectors.of(vectors), null, FieldBlock.of(fields));
     }
 
-    /** Waits for spare CPU. Returns false if real work arrives, the wait times out, or the engine is closing. */
+    /**
+     * Waits for spare CPU. Returns false if real work arrives, the wait times out, or the engine is
+     * closing.
+     */
     private boolean awaitSpareCpu() {
         long end = System.nanoTime() + WAIT_MAX.toNanos();
         while (stop.getCount() > 0 && !isBusy.getAsBoolean()) {
             long now = System.nanoTime();
-            if (lastSampleNanos != 0 && now - lastSampleNanos < TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) return true; // too soon for a new load sample
+            // Too soon for a new load sample.
+            if (lastSampleNanos != 0
+                    && now - lastSampleNanos < TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+                return true;
+            }
             if (cpu.hasSpareCpu()) {
                 lastSampleNanos = now;
                 return true;
@@ -200,7 +261,9 @@ public final class StartupWarmUp implements AutoCloseable {
     private static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) return;
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.deleteIfExists(file);
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
         }
     }
 }

@@ -10,22 +10,31 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 
 class CatalogImageTest {
 
-    private static final CatalogImage EMPTY = CatalogImage.EMPTY.withDatabase("b").withDatabase("a");
+    private static final CatalogImage EMPTY =
+            CatalogImage.EMPTY.withDatabase("b").withDatabase("a");
 
     @Test
     void listsByName() {
-        CatalogImage image = EMPTY.with(record(1, "b", "x")).with(record(2, "a", "z")).with(record(3, "a", "y"));
+        CatalogImage image =
+                EMPTY.with(record(1, "b", "x")).with(record(2, "a", "z")).with(record(3, "a", "y"));
         assertThat(image.databases()).containsExactly("a", "b");
-        assertThat(image.collections().stream().map(CollectionInfo::name).map(CollectionName::toString)).containsExactly("a/y", "a/z", "b/x");
-        assertThat(image.collections("a").stream().map(CollectionInfo::id)).containsExactly(new CollectionId(3), new CollectionId(2));
+        assertThat(
+                        image.collections().stream()
+                                .map(CollectionInfo::name)
+                                .map(CollectionName::toString))
+                .containsExactly("a/y", "a/z", "b/x");
+        assertThat(image.collections("a").stream().map(CollectionInfo::id))
+                .containsExactly(new CollectionId(3), new CollectionId(2));
         assertThat(image.collections("none")).isEmpty();
     }
 
@@ -48,19 +57,29 @@ class CatalogImageTest {
         assertThat(image.isUnused(new CollectionId(7))).isFalse();
     }
 
-    /** Ids can arrive in any order, because clients create collections concurrently and groups can be unavailable. */
+    /**
+     * Ids can arrive in any order, because clients create collections concurrently and groups can
+     * be unavailable.
+     */
     @Test
     void skippedIdRemainsUnused() {
         CatalogImage image = EMPTY.with(record(2, "a", "x")).with(record(7, "a", "y"));
         assertThat(unused(image)).containsExactly(1L, 3L, 4L, 5L, 6L, 8L);
         image = image.with(record(4, "a", "z")).with(record(1, "a", "w"));
         assertThat(unused(image)).containsExactly(3L, 5L, 6L, 8L);
-        assertThat(unused(image.without(new CollectionId(4)))).as("a dropped id stays used").containsExactly(3L, 5L, 6L, 8L);
-        assertThat(unused(image.without(new CollectionId(5)))).as("a drop may arrive before its create").containsExactly(3L, 6L, 8L);
+        assertThat(unused(image.without(new CollectionId(4))))
+                .as("a dropped id stays used")
+                .containsExactly(3L, 5L, 6L, 8L);
+        assertThat(unused(image.without(new CollectionId(5))))
+                .as("a drop may arrive before its create")
+                .containsExactly(3L, 6L, 8L);
         assertThat(unused(image.without(new CollectionId(8)))).containsExactly(3L, 5L, 6L);
     }
 
-    /** A replayed entry must see the dimension as of its own LSN, or it would be rejected for a different reason. */
+    /**
+     * A replayed entry must see the dimension as of its own LSN, or it would be rejected for a
+     * different reason.
+     */
     @Test
     void dimensionIsVisibleOnlyAfterTheEntryThatSetIt() {
         CollectionRecord fixed = record(1, "a", "x").withDimension(384, new Lsn(5));
@@ -72,19 +91,40 @@ class CatalogImageTest {
     @Test
     void updatesPreserveOtherFields() {
         var parameters = new IndexParameters(Map.of(IndexParameter.M, 8));
-        CollectionRecord changed = record(1, "a", "x").withDimension(3, new Lsn(5)).withDescription("words").withIndex(IndexMode.DEFAULT, parameters);
-        assertThat(changed.info()).isEqualTo(new CollectionInfo(
-                new CollectionId(1), new CollectionName("a", "x"), 3, ElementType.FLOAT32, "words", IndexMode.DEFAULT));
+        CollectionRecord changed =
+                record(1, "a", "x")
+                        .withDimension(3, new Lsn(5))
+                        .withDescription("words")
+                        .withIndex(IndexMode.DEFAULT, parameters);
+        assertThat(changed.info())
+                .isEqualTo(
+                        new CollectionInfo(
+                                new CollectionId(1),
+                                new CollectionName("a", "x"),
+                                3,
+                                ElementType.FLOAT32,
+                                "words",
+                                IndexMode.DEFAULT));
         assertThat(changed.indexParameters()).isEqualTo(parameters);
         assertThat(changed.created()).isEqualTo(new Lsn(1));
     }
 
     private static List<Long> unused(CatalogImage image) {
-        return LongStream.rangeClosed(1, 8).filter(id -> image.isUnused(new CollectionId(id))).boxed().toList();
+        return LongStream.rangeClosed(1, 8)
+                .filter(id -> image.isUnused(new CollectionId(id)))
+                .boxed()
+                .toList();
     }
 
     private static CollectionRecord record(long id, String database, String name) {
-        var info = new CollectionInfo(new CollectionId(id), new CollectionName(database, name), 0, ElementType.FLOAT32, null, null);
+        var info =
+                new CollectionInfo(
+                        new CollectionId(id),
+                        new CollectionName(database, name),
+                        0,
+                        ElementType.FLOAT32,
+                        null,
+                        null);
         return new CollectionRecord(info, IndexParameters.NONE, new Lsn(1), Lsn.NONE);
     }
 }

@@ -16,42 +16,47 @@ import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.storage.dataset.CollectionUnavailableException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a write blocked on a flush is released when its collection fails or closes before that flush runs. */
+/**
+ * Checks that a write blocked on a flush is released when its collection fails or closes before
+ * that flush runs.
+ */
 class FlushBackpressureIT {
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final CountDownLatch flushPaused = new CountDownLatch(1);
     private final CountDownLatch waiting = new CountDownLatch(1);
     private final CountDownLatch resumeFlush = new CountDownLatch(1);
 
     /** Blocks the only flush thread in its first flush. */
-    private final FlushObserver observer = new FlushObserver() {
-        @Override
-        public void onPhase(FlushPhase phase) {
-            flushPaused.countDown();
-            try {
-                resumeFlush.await();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    private final FlushObserver observer =
+            new FlushObserver() {
+                @Override
+                public void onPhase(FlushPhase phase) {
+                    flushPaused.countDown();
+                    try {
+                        resumeFlush.await();
+                    } catch (InterruptedException interrupted) {
+                        Thread.currentThread().interrupt();
+                    }
+                }
 
-        @Override
-        public void onWait() {
-            waiting.countDown();
-        }
-    };
+                @Override
+                public void onWait() {
+                    waiting.countDown();
+                }
+            };
 
     @Test
     void blockedWriteFailsWhenCollectionCloses() throws Exception {
@@ -77,12 +82,25 @@ class FlushBackpressureIT {
         }
     }
 
-    private Collection open(String name, long id, FlushScheduler flushScheduler, IndexScheduler indexScheduler) {
+    private Collection open(
+            String name, long id, FlushScheduler flushScheduler, IndexScheduler indexScheduler) {
         return Collection.open(
-                directory.resolve(name), new CollectionId(id), 2, ElementType.FLOAT32, Lsn.NONE, Lsn.NONE, flushScheduler, null, indexScheduler, Long.MAX_VALUE);
+                directory.resolve(name),
+                new CollectionId(id),
+                2,
+                ElementType.FLOAT32,
+                Lsn.NONE,
+                Lsn.NONE,
+                flushScheduler,
+                null,
+                indexScheduler,
+                Long.MAX_VALUE);
     }
 
     private static void write(Collection collection, long lsn) {
-        collection.write(new Lsn(lsn), new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2}), null, FieldBlock.NONE), lsn);
+        collection.write(
+                new Lsn(lsn),
+                new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2}), null, FieldBlock.NONE),
+                lsn);
     }
 }

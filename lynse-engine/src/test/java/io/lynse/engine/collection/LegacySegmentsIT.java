@@ -19,9 +19,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
 import io.lynse.storage.dataset.CollectionUnavailableException;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
@@ -33,20 +31,31 @@ import org.apache.lucene.store.MMapDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests segments whose vectors use Lucene's stock format name, as written by older Lynse versions. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Tests segments whose vectors use Lucene's stock format name, as written by older Lynse versions.
+ */
 class LegacySegmentsIT {
 
     private static final int ROWS = 3_000;
     private static final int DIMENSION = 8;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void readsLegacySegmentsAndBuildsGraph() throws IOException {
         writeLegacySegments();
         var builds = GraphBuilds.ofThisProcess();
-        try (var indexScheduler = new IndexScheduler(builds); var files = CollectionFiles.open(directory, ElementType.FLOAT32, builds, indexScheduler.mergeListener(() -> {}))) {
+        try (var indexScheduler = new IndexScheduler(builds);
+                var files =
+                        CollectionFiles.open(
+                                directory,
+                                ElementType.FLOAT32,
+                                builds,
+                                indexScheduler.mergeListener(() -> {}))) {
             assertThat(files.initialCommit().counts().rows()).isEqualTo(ROWS);
             try (DirectoryReader reader = files.read()) {
                 assertVectors(reader);
@@ -60,15 +69,34 @@ class LegacySegmentsIT {
         }
     }
 
-    /** Float32 vectors must never be read as float16. Opening fails with an error that names both types. */
+    /**
+     * Float32 vectors must never be read as float16. Opening fails with an error that names both
+     * types.
+     */
     @Test
     void float16CollectionRejectsLegacySegments() throws IOException {
         writeLegacySegments();
-        try (var flushScheduler = new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE); var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess())) {
-            assertThatThrownBy(() -> Collection.open(
-                            directory, new CollectionId(1), DIMENSION, ElementType.FLOAT16, Lsn.NONE, new Lsn(5), flushScheduler, null, indexScheduler, Long.MAX_VALUE))
+        try (var flushScheduler =
+                        new FlushScheduler(
+                                FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE);
+                var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess())) {
+            assertThatThrownBy(
+                            () ->
+                                    Collection.open(
+                                            directory,
+                                            new CollectionId(1),
+                                            DIMENSION,
+                                            ElementType.FLOAT16,
+                                            Lsn.NONE,
+                                            new Lsn(5),
+                                            flushScheduler,
+                                            null,
+                                            indexScheduler,
+                                            Long.MAX_VALUE))
                     .isInstanceOf(CollectionUnavailableException.class)
-                    .hasMessageContainingAll(directory.toString(), "stores float32 vectors, but the collection uses float16");
+                    .hasMessageContainingAll(
+                            directory.toString(),
+                            "stores float32 vectors, but the collection uses float16");
         }
     }
 
@@ -94,17 +122,20 @@ class LegacySegmentsIT {
 
     private void writeLegacySegments() throws IOException {
         var config = new IndexWriterConfig().setCodec(new LegacyCodec()).setUseCompoundFile(false);
-        try (var lucene = new MMapDirectory(directory); var writer = new IndexWriter(lucene, config)) {
+        try (var lucene = new MMapDirectory(directory);
+                var writer = new IndexWriter(lucene, config)) {
             var document = new RowDocument(DIMENSION);
             for (int row = 0; row < ROWS; row++) {
                 System.arraycopy(vector(row), 0, document.vector(), 0, DIMENSION);
-                writer.addDocument(document.of(document.key(row), Fields.EMPTY.encoded(), row, 0, false));
+                writer.addDocument(
+                        document.of(document.key(row), Fields.EMPTY.encoded(), row, 0, false));
                 if (row == ROWS / 2) writer.flush();
             }
             var counts = new RowCounts(ROWS, 0, ROWS, ROWS - 1, false, ROWS);
             writer.setLiveCommitData(new CommitData(new Lsn(5), counts).toMap().entrySet());
             writer.commit();
-            assertThat(lucene.listAll()).anyMatch(file -> file.contains("Lucene99HnswVectorsFormat"));
+            assertThat(lucene.listAll())
+                    .anyMatch(file -> file.contains("Lucene99HnswVectorsFormat"));
         }
     }
 

@@ -14,39 +14,65 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Truncates a mapped file while the collection is open. To the JVM, this looks like a disk read error. */
+/**
+ * Truncates a mapped file while the collection is open. To the JVM, this looks like a disk read
+ * error.
+ */
 class MappedReadFailureIT {
 
     private static final int DIMENSION = 256;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void mappedReadErrorFailsCollectionWithoutKillingThread() throws IOException {
-        try (var flushScheduler = new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE); var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess())) {
+        try (var flushScheduler =
+                        new FlushScheduler(
+                                FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE);
+                var indexScheduler = new IndexScheduler(GraphBuilds.ofThisProcess())) {
             try (Collection collection = open(Lsn.NONE, flushScheduler, indexScheduler)) {
-                collection.write(new Lsn(2), new RowBatch(WriteKind.ADD, Vectors.of(new float[100][DIMENSION]), null, FieldBlock.NONE), 1);
+                collection.write(
+                        new Lsn(2),
+                        new RowBatch(
+                                WriteKind.ADD,
+                                Vectors.of(new float[100][DIMENSION]),
+                                null,
+                                FieldBlock.NONE),
+                        1);
                 collection.prepareCommit(new Lsn(2));
                 collection.finishCommit();
             }
             try (Collection collection = open(new Lsn(2), flushScheduler, indexScheduler)) {
                 for (Path file : vectorFiles()) Files.write(file, new byte[0]);
                 collection.verify();
-                assertThat(collection.failure()).hasMessageContaining("I/O error while reading a memory-mapped");
+                assertThat(collection.failure())
+                        .hasMessageContaining("I/O error while reading a memory-mapped");
             }
         }
     }
 
-    private Collection open(Lsn flushedLsn, FlushScheduler flushScheduler, IndexScheduler indexScheduler) {
-        return Collection.open(directory, new CollectionId(1), DIMENSION, ElementType.FLOAT32, new Lsn(1), flushedLsn, flushScheduler, null, indexScheduler, 0);
+    private Collection open(
+            Lsn flushedLsn, FlushScheduler flushScheduler, IndexScheduler indexScheduler) {
+        return Collection.open(
+                directory,
+                new CollectionId(1),
+                DIMENSION,
+                ElementType.FLOAT32,
+                new Lsn(1),
+                flushedLsn,
+                flushScheduler,
+                null,
+                indexScheduler,
+                0);
     }
 
     private List<Path> vectorFiles() throws IOException {

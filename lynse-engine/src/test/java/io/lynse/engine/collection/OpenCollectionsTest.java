@@ -3,33 +3,44 @@ package io.lynse.engine.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
+import io.lynse.engine.flush.FlushThresholds;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
-import java.nio.file.Path;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
+
 class OpenCollectionsTest {
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
-    /** A read that began before the node stopped, or before its data was replaced, must not get a not-found error. */
+    /**
+     * A read that began before the node stopped, or before its data was replaced, must not get a
+     * not-found error.
+     */
     @Test
     void reportsUnavailableInsteadOfNotFoundAfterClose() {
-        try (var flushes = new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE)) {
-            var collections = new OpenCollections(directory, flushes, new IndexScheduler(GraphBuilds.ofThisProcess()), 0);
+        try (var flushes =
+                new FlushScheduler(FlushThresholds.DEFAULT, 1 << 20, 1, FlushObserver.NONE)) {
+            var collections =
+                    new OpenCollections(
+                            directory, flushes, new IndexScheduler(GraphBuilds.ofThisProcess()), 0);
             assertThatThrownBy(() -> collections.get(new CollectionId(1)))
-                    .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class));
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class));
             collections.close();
             assertThatThrownBy(() -> collections.get(new CollectionId(1)))
-                    .isInstanceOfSatisfying(LynseException.class, e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            e -> assertThat(e.error()).isInstanceOf(LynseError.Unavailable.class));
         }
     }
 }

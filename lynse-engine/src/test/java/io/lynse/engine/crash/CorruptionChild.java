@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.LiveCopy;
@@ -16,6 +17,9 @@ import io.lynse.model.WriteKind;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.log.LogSettings;
+
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,33 +33,51 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
-/** The child process of {@link CorruptionIT}. Creates a data directory with every kind of file, then opens corrupted copies of it one at a time in a small heap. Prints one line per kind of file, or exits with the stack trace of the first failure. */
+/**
+ * The child process of {@link CorruptionIT}. Creates a data directory with every kind of file, then
+ * opens corrupted copies of it one at a time in a small heap. Prints one line per kind of file, or
+ * exits with the stack trace of the first failure.
+ */
 final class CorruptionChild {
 
     private static final long SEED = 7;
-    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(1); // The limit for one copy or one setup step. Each normally takes seconds.
-    private static final LogSettings LOG = new LogSettings(256 << 10, 64 << 10, 1 << 20, Duration.ofMillis(20));
+    // The limit for one copy or one setup step. Each normally takes seconds.
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(1);
+    private static final LogSettings LOG =
+            new LogSettings(256 << 10, 64 << 10, 1 << 20, Duration.ofMillis(20));
     private static final int GRAPH_ROWS = 2_500; // Smaller segments get no graph.
 
-    private enum Outcome { INTACT, COLLECTION_UNAVAILABLE, QUARANTINED, OPEN_FAILED }
+    private enum Outcome {
+        INTACT,
+        COLLECTION_UNAVAILABLE,
+        QUARANTINED,
+        OPEN_FAILED
+    }
 
     private final Path root;
     private final NaiveEngine model = new NaiveEngine();
     private final Map<String, Map<Outcome, Integer>> outcomes = new TreeMap<>();
-    private final AtomicReference<String> current = new AtomicReference<>("creating the data directory");
+    private final AtomicReference<String> current =
+            new AtomicReference<>("creating the data directory");
     private volatile long lastProgressNanos = System.nanoTime();
 
     private CorruptionChild(Path root) {
         this.root = root;
     }
 
-    /** Takes three arguments: an empty directory, the number of corruptions, and the number of the first one. */
+    /**
+     * Takes three arguments: an empty directory, the number of corruptions, and the number of the
+     * first one.
+     */
     public static void main(String[] args) {
-        ((Logger) LoggerFactory.getLogger("io.lynse")).setLevel(Level.OFF); // The test checks the reported errors directly.
-        ChildJvm.runWithTimeout(Duration.ofMinutes(30), () -> new CorruptionChild(Path.of(args[0]))
-                .run(Integer.parseInt(args[1]), Integer.parseInt(args[2])));
+        // The test checks the reported errors directly.
+        ((Logger) LoggerFactory.getLogger("io.lynse")).setLevel(Level.OFF);
+        ChildJvm.runWithTimeout(
+                Duration.ofMinutes(30),
+                () ->
+                        new CorruptionChild(Path.of(args[0]))
+                                .run(Integer.parseInt(args[1]), Integer.parseInt(args[2])));
     }
 
     private void run(int count, int first) {
@@ -64,7 +86,9 @@ final class CorruptionChild {
             createDataDirectory(root.resolve("node"), root.resolve("original"));
             var injector = new CorruptionInjector(root.resolve("original"));
             System.out.println("kinds: " + injector.kinds());
-            for (int number = first; number < first + count; number++) corruptAndOpen(injector, number);
+            for (int number = first; number < first + count; number++) {
+                corruptAndOpen(injector, number);
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
@@ -73,11 +97,13 @@ final class CorruptionChild {
 
     private void corruptAndOpen(CorruptionInjector injector, int number) throws IOException {
         Path copy = root.resolve("copy-" + number);
-        CorruptionInjector.Corruption corruption = injector.apply(copy, number, new Random(SEED * 1_000_003 + number));
+        CorruptionInjector.Corruption corruption =
+                injector.apply(copy, number, new Random(SEED * 1_000_003 + number));
         current.set("corruption " + number + ", " + corruption);
         lastProgressNanos = System.nanoTime();
         try {
-            outcomes.computeIfAbsent(corruption.kind(), _ -> new TreeMap<>()).merge(open(copy, corruption), 1, Integer::sum);
+            outcomes.computeIfAbsent(corruption.kind(), _ -> new TreeMap<>())
+                    .merge(open(copy, corruption), 1, Integer::sum);
         } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(current.get() + ": " + failure.getMessage(), failure);
         }
@@ -89,14 +115,18 @@ final class CorruptionChild {
         try {
             engine = TestEngine.open(settings(copy), LOG);
         } catch (StorageOpenException openFailure) {
-            assertThat(openFailure).hasMessageContaining(copy.resolve(corruption.file()).toString());
+            assertThat(openFailure)
+                    .hasMessageContaining(copy.resolve(corruption.file()).toString());
             return Outcome.OPEN_FAILED;
         }
         try (engine) {
             String quarantine = engine.quarantine();
             if (quarantine == null) return compare(engine, copy, corruption);
             assertThat(quarantine).contains(copy.resolve(corruption.file()).toString(), "restore");
-            assertThat(corruption.file().getName(0)).asString().as("only log or catalog corruption quarantines the engine").isIn("log", "catalog");
+            assertThat(corruption.file().getName(0))
+                    .asString()
+                    .as("only log or catalog corruption quarantines the engine")
+                    .isIn("log", "catalog");
             return Outcome.QUARANTINED;
         }
     }
@@ -107,14 +137,17 @@ final class CorruptionChild {
         assertThat(engine.appliedLsn().value()).isEqualTo(model.lsn());
         assertThat(engine.catalog().collections()).hasSameSizeAs(model.collections.keySet());
         for (NaiveEngine.ModelCollection collection : model.collections.values()) {
-            String collectionDirectory = copy.resolve("collections").resolve(collection.id.toString()).toString();
+            String collectionDirectory =
+                    copy.resolve("collections").resolve(collection.id.toString()).toString();
             try {
                 RecoveredStateCheck.assertMatches(engine, collection);
                 write(engine, collection);
             } catch (LynseException unavailable) {
                 assertThat(unavailable.error()).isInstanceOf(LynseError.Unavailable.class);
                 assertThat(unavailable).hasMessageContaining(collectionDirectory);
-                assertThat(copy.resolve(corruption.file()).toString()).as("corruption affects only its own collection").startsWith(collectionDirectory + "/");
+                assertThat(copy.resolve(corruption.file()).toString())
+                        .as("corruption affects only its own collection")
+                        .startsWith(collectionDirectory + "/");
                 outcome = Outcome.COLLECTION_UNAVAILABLE;
             }
         }
@@ -122,24 +155,48 @@ final class CorruptionChild {
     }
 
     private static void write(Engine engine, NaiveEngine.ModelCollection collection) {
-        var op = new Op.Write(collection.id, WriteKind.ADD, null, new float[][] {new float[Math.max(1, collection.dimension)]}, List.of(), 1L << 40);
-        ApplyResult applied = engine.submit(TestEngine.EPOCH, op.type().getNumber(), 1, op.message(collection.id.value()).toByteString().asReadOnlyByteBuffer()).join();
+        var op =
+                new Op.Write(
+                        collection.id,
+                        WriteKind.ADD,
+                        null,
+                        new float[][] {new float[Math.max(1, collection.dimension)]},
+                        List.of(),
+                        1L << 40);
+        ApplyResult applied =
+                engine.submit(
+                                TestEngine.EPOCH,
+                                op.type().getNumber(),
+                                1,
+                                op.message(collection.id.value())
+                                        .toByteString()
+                                        .asReadOnlyByteBuffer())
+                        .join();
         assertThat(applied.result()).isInstanceOf(ApplyResult.RowsWritten.class);
     }
 
-    /** Creates a data directory with several segments, tombstones, graphs for both element types, and log entries after the last checkpoint. */
+    /**
+     * Creates a data directory with several segments, tombstones, graphs for both element types,
+     * and log entries after the last checkpoint.
+     */
     private void createDataDirectory(Path node, Path original) throws IOException {
         var workload = new Workload(SEED);
         try (Engine engine = TestEngine.open(settings(node), LOG)) {
-            new WorkloadDriver(engine, workload, 1, model, new WorkloadDriver.Listener() {
-                @Override
-                public void begun(long lsn, Op op) {}
+            new WorkloadDriver(
+                            engine,
+                            workload,
+                            1,
+                            model,
+                            new WorkloadDriver.Listener() {
+                                @Override
+                                public void begun(long lsn, Op op) {}
 
-                @Override
-                public void acknowledged(long lsn, Op op) {
-                    lastProgressNanos = System.nanoTime();
-                }
-            }).run(120);
+                                @Override
+                                public void acknowledged(long lsn, Op op) {
+                                    lastProgressNanos = System.nanoTime();
+                                }
+                            })
+                    .run(120);
             createIndexedCollection(engine, ElementType.FLOAT16);
             CollectionId id = createIndexedCollection(engine, ElementType.FLOAT32);
             engine.checkpoint();
@@ -147,7 +204,8 @@ final class CorruptionChild {
                 Op op = workload.next(2, model);
                 if (!(op instanceof Op.Drop)) submit(engine, op);
             }
-            // An entry is recorded as durable with the next entry or after an idle period. From then on, corruption in it is not treated as a torn tail.
+            // An entry is recorded as durable with the next entry or after an idle period. From
+            // then on, corruption in it is not treated as a torn tail.
             engine.checkpoint();
             submit(engine, new Op.Describe(id, "the last but one"));
             submit(engine, new Op.Describe(id, "the last"));
@@ -166,7 +224,9 @@ final class CorruptionChild {
         var random = new Random(SEED);
         var vectors = new float[GRAPH_ROWS][];
         for (int row = 0; row < GRAPH_ROWS; row++) vectors[row] = Workload.vector(12, random);
-        submit(engine, new Op.Write(id, WriteKind.ADD, null, vectors, List.of(), model.lsn() << 16));
+        submit(
+                engine,
+                new Op.Write(id, WriteKind.ADD, null, vectors, List.of(), model.lsn() << 16));
         submit(engine, new Op.Index(id));
         engine.indexBuilt(id).join();
         return id;
@@ -174,7 +234,12 @@ final class CorruptionChild {
 
     private void submit(Engine engine, Op op) {
         model.apply(op);
-        engine.submit(TestEngine.EPOCH, op.type().getNumber(), 1, op.message(model.lsn()).toByteString().asReadOnlyByteBuffer()).join();
+        engine.submit(
+                        TestEngine.EPOCH,
+                        op.type().getNumber(),
+                        1,
+                        op.message(model.lsn()).toByteString().asReadOnlyByteBuffer())
+                .join();
         lastProgressNanos = System.nanoTime();
     }
 
@@ -183,7 +248,9 @@ final class CorruptionChild {
     }
 
     private void haltIfStalled() {
-        while (System.nanoTime() - lastProgressNanos < STEP_TIMEOUT.toNanos()) LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        while (System.nanoTime() - lastProgressNanos < STEP_TIMEOUT.toNanos()) {
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        }
         throw ChildJvm.haltWithThreadDump(current.get());
     }
 

@@ -11,20 +11,28 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Corrupts one file of a data directory by changing a byte or truncating it. All kinds of files are chosen equally often. */
+/**
+ * Corrupts one file of a data directory by changing a byte or truncating it. All kinds of files are
+ * chosen equally often.
+ */
 final class CorruptionInjector {
 
     private final Path original;
     private final Map<String, List<Path>> byKind = new TreeMap<>();
 
-    /** @param original the intact data directory, which is never modified */
+    /**
+     * @param original the intact data directory, which is never modified
+     */
     CorruptionInjector(Path original) throws IOException {
         this.original = original;
         try (Stream<Path> files = Files.walk(original)) {
             files.filter(Files::isRegularFile)
                     .map(original::relativize)
                     .sorted()
-                    .forEach(file -> byKind.computeIfAbsent(kind(file), _ -> new ArrayList<>()).add(file));
+                    .forEach(
+                            file ->
+                                    byKind.computeIfAbsent(kind(file), _ -> new ArrayList<>())
+                                            .add(file));
         }
     }
 
@@ -60,18 +68,27 @@ final class CorruptionInjector {
         if (random.nextInt(5) == 0) {
             int bytes = random.nextInt(content.length);
             Files.write(target, Arrays.copyOf(content, bytes));
-            return new Corruption(kind, file, "truncated from " + content.length + " to " + bytes + " bytes");
+            return new Corruption(
+                    kind, file, "truncated from " + content.length + " to " + bytes + " bytes");
         }
         int end = dataLength(kind, content);
-        // Half of the changes go near the end of the file, which holds the last acknowledged log record or the checksum.
-        int at = random.nextBoolean() ? random.nextInt(end) : end - 1 - random.nextInt(Math.min(end, 200));
+        // Half of the changes go near the end of the file, which holds the last acknowledged log
+        // record or the checksum.
+        int at =
+                random.nextBoolean()
+                        ? random.nextInt(end)
+                        : end - 1 - random.nextInt(Math.min(end, 200));
         int mask = 1 + random.nextInt(255);
         content[at] ^= (byte) mask;
         Files.write(target, content);
-        return new Corruption(kind, file, "byte " + at + " of " + content.length + " XORed with " + mask);
+        return new Corruption(
+                kind, file, "byte " + at + " of " + content.length + " XORed with " + mask);
     }
 
-    /** Returns the length of the written data. Most of a log segment is zero padding that is never read. */
+    /**
+     * Returns the length of the written data. Most of a log segment is zero padding that is never
+     * read.
+     */
     private static int dataLength(String kind, byte[] content) {
         if (!kind.equals("wal")) return content.length;
         int end = content.length;
@@ -79,15 +96,21 @@ final class CorruptionInjector {
         return end;
     }
 
-    /** Copies the directory except for one file. Lucene files are immutable, so hard links are sufficient for them. */
+    /**
+     * Copies the directory except for one file. Lucene files are immutable, so hard links are
+     * sufficient for them.
+     */
     private void copy(Path copy, Path except) throws IOException {
         for (List<Path> files : byKind.values()) {
             for (Path file : files) {
                 Path to = copy.resolve(file);
                 Files.createDirectories(to.getParent());
                 if (file.equals(except)) continue;
-                if (file.startsWith("collections") && !file.endsWith("write.lock")) Files.createLink(to, original.resolve(file));
-                else Files.copy(original.resolve(file), to);
+                if (file.startsWith("collections") && !file.endsWith("write.lock")) {
+                    Files.createLink(to, original.resolve(file));
+                } else {
+                    Files.copy(original.resolve(file), to);
+                }
             }
         }
     }

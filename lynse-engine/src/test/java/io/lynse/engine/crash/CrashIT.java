@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.TestEngine;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,15 +18,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Repeatedly kills an engine under mixed load with SIGKILL and restarts it in the same directory. The child process kills itself at a chosen disk operation in each {@link Phase}, or the parent kills it at an arbitrary time. Some children are killed during recovery.
+ * Repeatedly kills an engine under mixed load with SIGKILL and restarts it in the same directory.
+ * The child process kills itself at a chosen disk operation in each {@link Phase}, or the parent
+ * kills it at an arbitrary time. Some children are killed during recovery.
  *
- * <p>The recovered state must be exactly the state after some operation between the last one acknowledged and the last one submitted. No row may be lost, invented or resurrected, and no entry may be partially applied.
+ * <p>The recovered state must be exactly the state after some operation between the last one
+ * acknowledged and the last one submitted. No row may be lost, invented or resurrected, and no
+ * entry may be partially applied.
  *
- * <p>{@code -Dlynse.crash.kills=N} (default 20) sets the number of kills, and {@code -Dlynse.seed=N} (default 1) selects the workload. The timing of the kills varies between runs.
+ * <p>{@code -Dlynse.crash.kills=N} (default 20) sets the number of kills, and {@code
+ * -Dlynse.seed=N} (default 1) selects the workload. The timing of the kills varies between runs.
  */
 class CrashIT {
 
@@ -30,8 +37,7 @@ class CrashIT {
     private static final int KILLS_PER_SCENARIO = 8; // Per data directory.
     private static final long SEED = Long.getLong("lynse.seed", 1);
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final Random random = new Random(SEED);
     private final Map<Phase, Integer> killsByPhase = new EnumMap<>(Phase.class);
@@ -47,9 +53,18 @@ class CrashIT {
         for (int kills = 0, scenario = 0; kills < KILLS; kills += KILLS_PER_SCENARIO, scenario++) {
             runScenario(scenario, Math.min(KILLS_PER_SCENARIO, KILLS - kills));
         }
-        System.out.printf("seed %d: %d kills, by phase %s, by the parent %d, kill point not reached %d; "
-                        + "%d operations acknowledged and recovered; of %d in doubt, %d recovered intact and in order%n",
-                SEED, KILLS, killsByPhase, killsByParent, missed, acknowledged, inDoubt, inDoubtKept);
+        System.out.printf(
+                "seed %d: %d kills, by phase %s, by the parent %d, kill point not reached %d; %d"
+                    + " operations acknowledged and recovered; of %d in doubt, %d recovered intact"
+                    + " and in order%n",
+                SEED,
+                KILLS,
+                killsByPhase,
+                killsByParent,
+                missed,
+                acknowledged,
+                inDoubt,
+                inDoubtKept);
         if (KILLS >= 40) assertThat(killsByPhase).containsOnlyKeys(Phase.values());
     }
 
@@ -58,7 +73,8 @@ class CrashIT {
         var workload = new Workload(SEED * 1_000 + scenario);
         var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= kills; incarnation++) {
-            String where = "seed %d, scenario %d, incarnation %d".formatted(SEED, scenario, incarnation);
+            String where =
+                    "seed %d, scenario %d, incarnation %d".formatted(SEED, scenario, incarnation);
             run(directory, workload, incarnation, ledger, where);
         }
         try (Engine engine = TestEngine.open(CrashChild.settings(directory), CrashChild.log())) {
@@ -73,18 +89,35 @@ class CrashIT {
         inDoubtKept += ledger.inDoubtKept();
     }
 
-    private void run(Path directory, Workload workload, int incarnation, OperationLedger ledger, String where) throws IOException, InterruptedException {
+    private void run(
+            Path directory,
+            Workload workload,
+            int incarnation,
+            OperationLedger ledger,
+            String where)
+            throws IOException, InterruptedException {
         Phase phase = nextPhase();
         boolean parentKills = phase != Phase.RECOVERY && random.nextInt(5) == 0;
-        int nth = 1 + random.nextInt(switch (phase) {
-            case APPEND, SYNC, APPLY -> 150;
-            case RECOVERY, FLUSH, PREPARE, CATALOG, FINISH -> 20;
-            case LARGE_ENTRY, MERGE, COMPACTION, TRIM, DROP -> 5; // These phases are rare.
-        });
+        int nth =
+                1
+                        + random.nextInt(
+                                switch (phase) {
+                                    case APPEND, SYNC, APPLY -> 150;
+                                    case RECOVERY, FLUSH, PREPARE, CATALOG, FINISH -> 20;
+                                    case LARGE_ENTRY, MERGE, COMPACTION, TRIM, DROP ->
+                                            5; // These phases are rare.
+                                });
         int killAfter = 1 + random.nextInt(150);
-        Process child = ChildJvm.start(CrashChild.class, 512,
-                directory.toString(), Long.toString(workload.seed()), Integer.toString(incarnation), ledger.history().toString(),
-                parentKills ? "-" : phase.name(), Integer.toString(nth));
+        Process child =
+                ChildJvm.start(
+                        CrashChild.class,
+                        512,
+                        directory.toString(),
+                        Long.toString(workload.seed()),
+                        Integer.toString(incarnation),
+                        ledger.history().toString(),
+                        parentKills ? "-" : phase.name(),
+                        Integer.toString(nth));
         if (parentKills) pendingPhases.add(phase);
         var output = new StringBuilder();
         int acks = 0;
@@ -102,7 +135,8 @@ class CrashIT {
                     case "begun" -> ledger.begun(Long.parseLong(words[1]));
                     case "acked" -> {
                         ledger.acknowledged(Long.parseLong(words[1]));
-                        if (parentKills && ++acks == killAfter) child.toHandle().destroyForcibly(); // Unlike Process.destroyForcibly, this keeps the output readable.
+                        // Unlike Process.destroyForcibly, this keeps the output readable.
+                        if (parentKills && ++acks == killAfter) child.toHandle().destroyForcibly();
                     }
                     case "at" -> killsByPhase.merge(Phase.valueOf(words[1]), 1, Integer::sum);
                     case "missed" -> {
@@ -116,12 +150,23 @@ class CrashIT {
             child.destroyForcibly();
         }
         int exit = child.waitFor();
-        assertThat(exit).as("%s: the child exited without being killed. Output:\n%s", where, output).isEqualTo(128 + 9);
-        if (phase != Phase.RECOVERY || verified) assertThat(verified).as("%s: the child compared its state with the model. Output:\n%s", where, output).isTrue();
+        assertThat(exit)
+                .as("%s: the child exited without being killed. Output:\n%s", where, output)
+                .isEqualTo(128 + 9);
+        if (phase != Phase.RECOVERY || verified) {
+            assertThat(verified)
+                    .as(
+                            "%s: the child compared its state with the model. Output:\n%s",
+                            where, output)
+                    .isTrue();
+        }
         if (parentKills) killsByParent++;
     }
 
-    /** Returns each phase once before repeating any. A phase whose kill point was missed is queued again. */
+    /**
+     * Returns each phase once before repeating any. A phase whose kill point was missed is queued
+     * again.
+     */
     private Phase nextPhase() {
         if (pendingPhases.isEmpty()) {
             pendingPhases.addAll(List.of(Phase.values()));

@@ -11,7 +11,9 @@ import java.util.stream.Collectors;
  */
 record History(List<Span> spans) {
 
-    /** @param last the LSN of the incarnation's last surviving operation */
+    /**
+     * @param last the LSN of the incarnation's last surviving operation
+     */
     record Span(int incarnation, long last) {}
 
     static final History NONE = new History(List.of());
@@ -36,7 +38,9 @@ record History(List<Span> spans) {
     History upTo(long lsn) {
         var kept = new ArrayList<Span>();
         for (Span span : spans) {
-            if (kept.isEmpty() ? lsn > 0 : kept.getLast().last < lsn) kept.add(new Span(span.incarnation, Math.min(span.last, lsn)));
+            if (kept.isEmpty() ? lsn > 0 : kept.getLast().last < lsn) {
+                kept.add(new Span(span.incarnation, Math.min(span.last, lsn)));
+            }
         }
         return new History(kept);
     }
@@ -52,7 +56,9 @@ record History(List<Span> spans) {
 
     @Override
     public String toString() {
-        return spans.stream().map(span -> span.incarnation + ":" + span.last).collect(Collectors.joining(","));
+        return spans.stream()
+                .map(span -> span.incarnation + ":" + span.last)
+                .collect(Collectors.joining(","));
     }
 
     static History parse(String text) {

@@ -2,6 +2,9 @@ package io.lynse.engine.crash;
 
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,9 +12,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** Kills this process at the n-th disk operation of a phase: before the operation, after it, or halfway through its write. */
+/**
+ * Kills this process at the n-th disk operation of a phase: before the operation, after it, or
+ * halfway through its write.
+ */
 final class KillPoint implements DiskWatcher {
 
     private final Path root;
@@ -28,7 +33,12 @@ final class KillPoint implements DiskWatcher {
      * @param context returns the engine's context for a changed path, relative to the root
      * @param beforeKill runs immediately before the kill
      */
-    KillPoint(Path root, @Nullable Phase targetPhase, int nth, Function<Path, Phase.Context> context, Runnable beforeKill) {
+    KillPoint(
+            Path root,
+            @Nullable Phase targetPhase,
+            int nth,
+            Function<Path, Phase.Context> context,
+            Runnable beforeKill) {
         this.root = root;
         this.targetPhase = targetPhase;
         this.remaining = new AtomicInteger(nth);
@@ -44,11 +54,18 @@ final class KillPoint implements DiskWatcher {
     @Override
     public boolean before(Change change) throws IOException {
         Path relative = root.relativize(change.path());
-        if (targetPhase == null || Phase.of(change, relative, context.apply(relative)) != targetPhase) return true;
+        if (targetPhase == null
+                || Phase.of(change, relative, context.apply(relative)) != targetPhase) {
+            return true;
+        }
         int now = remaining.decrementAndGet();
         if (now > 0) return true;
-        // Sizes and hash codes vary between runs, so they serve as a random choice among the three cases.
-        if (change instanceof Change.Write(Path path, long position, ByteBuffer from) && from.remaining() % 3 == 0) writeHalf(path, position, from);
+        // Sizes and hash codes vary between runs, so they serve as a random choice among the three
+        // cases.
+        if (change instanceof Change.Write(Path path, long position, ByteBuffer from)
+                && from.remaining() % 3 == 0) {
+            writeHalf(path, position, from);
+        }
         if (change.hashCode() % 2 == 0) die();
         dieAfter.set(true);
         return true;

@@ -8,14 +8,18 @@ import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.Fields;
 import io.lynse.storage.entry.ApplyResult;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
-/** A reference model of a node's state after a sequence of operations. Each operation takes one LSN. */
+/**
+ * A reference model of a node's state after a sequence of operations. Each operation takes one LSN.
+ */
 final class NaiveEngine {
 
     /** The model of one collection. */
@@ -49,7 +53,9 @@ final class NaiveEngine {
         return largestStamp;
     }
 
-    /** Applies an operation and returns the expected result, or null if the engine should reject it. */
+    /**
+     * Applies an operation and returns the expected result, or null if the engine should reject it.
+     */
     ApplyResult.@Nullable Result apply(Op op) {
         lsn++;
         return switch (op) {
@@ -78,7 +84,8 @@ final class NaiveEngine {
                 ids.forEach(row -> collection(id).rows.mark(row, deleted));
                 yield new ApplyResult.RowsMarked();
             }
-            case Op.Purge(CollectionId id) -> new ApplyResult.RowsCompacted(collection(id).rows.compact());
+            case Op.Purge(CollectionId id) ->
+                    new ApplyResult.RowsCompacted(collection(id).rows.compact());
         };
     }
 
@@ -94,14 +101,18 @@ final class NaiveEngine {
         largestStamp = Math.max(largestStamp, write.clock());
         int dimension = write.vectors()[0].length;
         if (collection.dimension > 0 && collection.dimension != dimension) return null;
-        List<RowId> ids = write.ids() != null
-                ? write.ids()
-                : LongStream.rangeClosed(1, write.vectors().length).mapToObj(i -> RowId.of(rows.maxId() + i)).toList();
+        List<RowId> ids =
+                write.ids() != null
+                        ? write.ids()
+                        : LongStream.rangeClosed(1, write.vectors().length)
+                                .mapToObj(i -> RowId.of(rows.maxId() + i))
+                                .toList();
         if (write.kind() == WriteKind.ADD && ids.stream().anyMatch(rows::has)) return null;
         collection.dimension = dimension;
         for (int row = 0; row < ids.size(); row++) {
             Fields fields = write.fields().isEmpty() ? null : write.fields().get(row);
-            rows.upsert(ids.get(row), write.vectors()[row], fields, new OrderStamp(write.clock(), row));
+            rows.upsert(
+                    ids.get(row), write.vectors()[row], fields, new OrderStamp(write.clock(), row));
         }
         return new ApplyResult.RowsWritten(io.lynse.model.Ids.of(new ArrayList<>(ids)));
     }

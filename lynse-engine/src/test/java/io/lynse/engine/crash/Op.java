@@ -1,6 +1,7 @@
 package io.lynse.engine.crash;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
@@ -19,9 +20,11 @@ import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.UpdateCollection;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** One workload operation, which becomes one log entry. */
 sealed interface Op {
@@ -44,7 +47,9 @@ sealed interface Op {
         }
     }
 
-    /** @param dimension the dimension, or 0 to let the first insert set it */
+    /**
+     * @param dimension the dimension, or 0 to let the first insert set it
+     */
     record Create(CollectionId id, int dimension, ElementType elements) implements Op {
 
         String name() {
@@ -88,7 +93,10 @@ sealed interface Op {
 
         @Override
         public MessageLite message(long lsn) {
-            return UpdateCollection.newBuilder().setCollectionId(id.value()).setDescription(description).build();
+            return UpdateCollection.newBuilder()
+                    .setCollectionId(id.value())
+                    .setDescription(description)
+                    .build();
         }
     }
 
@@ -96,7 +104,13 @@ sealed interface Op {
      * @param ids the row ids, or null to generate them
      * @param fields one element per row, or empty if no row has fields
      */
-    record Write(CollectionId id, WriteKind kind, @Nullable List<RowId> ids, float[][] vectors, List<@Nullable Fields> fields, long clock)
+    record Write(
+            CollectionId id,
+            WriteKind kind,
+            @Nullable List<RowId> ids,
+            float[][] vectors,
+            List<@Nullable Fields> fields,
+            long clock)
             implements Op {
 
         private static final int FRAME_BYTES = 1 << 20;
@@ -113,8 +127,12 @@ sealed interface Op {
 
         @Override
         public MessageLite message(long lsn) {
-            var batch = new RowBatch(
-                    kind, Vectors.of(vectors), ids == null ? null : Ids.of(ids), fields.isEmpty() ? FieldBlock.NONE : FieldBlock.of(fields));
+            var batch =
+                    new RowBatch(
+                            kind,
+                            Vectors.of(vectors),
+                            ids == null ? null : Ids.of(ids),
+                            fields.isEmpty() ? FieldBlock.NONE : FieldBlock.of(fields));
             return Wire.writeRows(id, batch, clock, writeId(clock, lsn));
         }
     }
@@ -127,7 +145,11 @@ sealed interface Op {
 
         @Override
         public MessageLite message(long lsn) {
-            return MarkRows.newBuilder().setCollectionId(id.value()).setIds(Wire.ids(Ids.of(ids))).setDeleted(deleted).build();
+            return MarkRows.newBuilder()
+                    .setCollectionId(id.value())
+                    .setIds(Wire.ids(Ids.of(ids)))
+                    .setDeleted(deleted)
+                    .build();
         }
     }
 
@@ -152,7 +174,10 @@ sealed interface Op {
 
         @Override
         public MessageLite message(long lsn) {
-            return UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(IndexSetting.newBuilder().setMode("HNSW-L2")).build();
+            return UpdateCollection.newBuilder()
+                    .setCollectionId(id.value())
+                    .setIndex(IndexSetting.newBuilder().setMode("HNSW-L2"))
+                    .build();
         }
     }
 

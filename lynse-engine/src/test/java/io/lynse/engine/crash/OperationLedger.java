@@ -2,10 +2,14 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Collects the reports of all incarnations for one directory: which operations were submitted, which were acknowledged, and where the recovered log ended. */
+/**
+ * Collects the reports of all incarnations for one directory: which operations were submitted,
+ * which were acknowledged, and where the recovered log ended.
+ */
 final class OperationLedger {
 
-    private History history = History.NONE; // Excludes the current incarnation, which history() adds.
+    // Excludes the current incarnation, which history() adds.
+    private History history = History.NONE;
     private int incarnation;
     private long begun;
     private long acknowledged;
@@ -18,7 +22,11 @@ final class OperationLedger {
     }
 
     synchronized void opened(long lsn, int newIncarnation) {
-        assertThat(lsn).as("the recovered log ends between the last acknowledged and the last submitted LSN").isBetween(acknowledged, Math.max(begun, history.last()));
+        assertThat(lsn)
+                .as(
+                        "the recovered log ends between the last acknowledged and the last"
+                                + " submitted LSN")
+                .isBetween(acknowledged, Math.max(begun, history.last()));
         inDoubt += begun - acknowledged;
         inDoubtKept += lsn - acknowledged;
         history = history().upTo(lsn);

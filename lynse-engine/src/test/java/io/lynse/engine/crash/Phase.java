@@ -1,11 +1,15 @@
 package io.lynse.engine.crash;
 
 import io.lynse.testkit.disk.Change;
+
 import java.nio.file.Path;
 
 /** The engine's current activity, inferred from its disk operations. */
 enum Phase {
-    /** Any disk operation between process start and the end of the first comparison, which may flush. */
+    /**
+     * Any disk operation between process start and the end of the first comparison, which may
+     * flush.
+     */
     RECOVERY,
     /** An entry is appended to the log. */
     APPEND,
@@ -33,9 +37,15 @@ enum Phase {
     DROP;
 
     /** What the workload driver knows about the operations in progress. */
-    record Context(boolean recovering, boolean largeEntryInFlight, boolean compacting, boolean collectionExists) {}
+    record Context(
+            boolean recovering,
+            boolean largeEntryInFlight,
+            boolean compacting,
+            boolean collectionExists) {}
 
-    /** @param relative the changed path, relative to the data directory */
+    /**
+     * @param relative the changed path, relative to the data directory
+     */
     static Phase of(Change change, Path relative, Context context) {
         if (context.recovering) return RECOVERY;
         String top = relative.getName(0).toString();
@@ -43,16 +53,26 @@ enum Phase {
         if (top.equals("log")) return log(change, file, context);
         if (!top.equals("collections")) return CATALOG;
         if (Thread.currentThread().getName().contains("Merge")) return MERGE;
-        if (change instanceof Change.Rename || change instanceof Change.SyncDirectory) return FINISH;
+        if (change instanceof Change.Rename || change instanceof Change.SyncDirectory) {
+            return FINISH;
+        }
         if (file.startsWith("pending_segments") || change instanceof Change.Sync) return PREPARE;
-        if (!context.collectionExists && (change instanceof Change.Delete || change instanceof Change.DeleteDirectory)) return DROP;
+        if (!context.collectionExists
+                && (change instanceof Change.Delete || change instanceof Change.DeleteDirectory)) {
+            return DROP;
+        }
         return context.compacting ? COMPACTION : FLUSH;
     }
 
     private static Phase log(Change change, String file, Context context) {
         if (change instanceof Change.Sync) return SYNC;
-        if (change instanceof Change.Delete || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare")) return TRIM;
-        if (change instanceof Change.Write && file.endsWith(".wal")) return context.largeEntryInFlight ? LARGE_ENTRY : APPEND;
+        if (change instanceof Change.Delete
+                || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare")) {
+            return TRIM;
+        }
+        if (change instanceof Change.Write && file.endsWith(".wal")) {
+            return context.largeEntryInFlight ? LARGE_ENTRY : APPEND;
+        }
         return APPEND;
     }
 }

@@ -15,6 +15,13 @@ import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.PowerFailureDisk;
 import io.lynse.testkit.disk.WatchedFileSystem;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,28 +30,28 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Simulates repeated power failures at arbitrary disk operations. The log, the catalog, the Lucene files and the directories lose everything that was not fsynced (see {@link PowerFailureDisk}). Recovery must restore every acknowledged write and must not invent any data.
+ * Simulates repeated power failures at arbitrary disk operations. The log, the catalog, the Lucene
+ * files and the directories lose everything that was not fsynced (see {@link PowerFailureDisk}).
+ * Recovery must restore every acknowledged write and must not invent any data.
  *
- * <p>A second test disables one kind of fsync at a time and expects data loss. This shows that each fsync is necessary and that the first test would detect its removal. {@code -Dlynse.test.seeds=N} (default 12) sets the number of scenarios.
+ * <p>A second test disables one kind of fsync at a time and expects data loss. This shows that each
+ * fsync is necessary and that the first test would detect its removal. {@code -Dlynse.test.seeds=N}
+ * (default 12) sets the number of scenarios.
  */
 class PowerCutIT {
 
     private static final int POWER_FAILURES = 4;
     private static final int OPERATIONS_MAX = 400;
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     static LongStream seeds() {
         Long fixedSeed = Long.getLong("lynse.seed");
-        return fixedSeed != null ? LongStream.of(fixedSeed) : LongStream.rangeClosed(1, Integer.getInteger("lynse.test.seeds", 12));
+        return fixedSeed != null
+                ? LongStream.of(fixedSeed)
+                : LongStream.rangeClosed(1, Integer.getInteger("lynse.test.seeds", 12));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -53,7 +60,9 @@ class PowerCutIT {
         runScenario(seed, _ -> true);
     }
 
-    /** @param skipped selects the fsync calls that are skipped */
+    /**
+     * @param skipped selects the fsync calls that are skipped
+     */
     record SkippedSync(String description, Predicate<Change> skipped) {
         @Override
         public String toString() {
@@ -61,13 +70,39 @@ class PowerCutIT {
         }
     }
 
-    static final List<SkippedSync> SKIPPED_SYNCS = List.of(
-            new SkippedSync("log files", change -> change instanceof Change.Sync && isUnder(change, "log")),
-            new SkippedSync("Lucene files", change -> change instanceof Change.Sync && isUnder(change, "collections")),
-            new SkippedSync("the catalog file", change -> change instanceof Change.Sync && change.path().getFileName().toString().startsWith("catalog")),
-            new SkippedSync("the log directory", change -> change instanceof Change.SyncDirectory && isUnder(change, "log")),
-            new SkippedSync("collection directories", change -> change instanceof Change.SyncDirectory && isUnder(change, "collections")),
-            new SkippedSync("the data directory", change -> change instanceof Change.SyncDirectory && change.path().endsWith("node")));
+    static final List<SkippedSync> SKIPPED_SYNCS =
+            List.of(
+                    new SkippedSync(
+                            "log files",
+                            change -> change instanceof Change.Sync && isUnder(change, "log")),
+                    new SkippedSync(
+                            "Lucene files",
+                            change ->
+                                    change instanceof Change.Sync
+                                            && isUnder(change, "collections")),
+                    new SkippedSync(
+                            "the catalog file",
+                            change ->
+                                    change instanceof Change.Sync
+                                            && change.path()
+                                                    .getFileName()
+                                                    .toString()
+                                                    .startsWith("catalog")),
+                    new SkippedSync(
+                            "the log directory",
+                            change ->
+                                    change instanceof Change.SyncDirectory
+                                            && isUnder(change, "log")),
+                    new SkippedSync(
+                            "collection directories",
+                            change ->
+                                    change instanceof Change.SyncDirectory
+                                            && isUnder(change, "collections")),
+                    new SkippedSync(
+                            "the data directory",
+                            change ->
+                                    change instanceof Change.SyncDirectory
+                                            && change.path().endsWith("node")));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("SKIPPED_SYNCS")
@@ -78,18 +113,28 @@ class PowerCutIT {
             try {
                 runScenario(seed, change -> !skippedSync.skipped.test(change));
             } catch (AssertionError | StorageOpenException | LynseException loss) {
-                System.out.printf("without fsync of %s: scenario %d loses data (%s)%n", skippedSync, scenarios, String.valueOf(loss.getMessage()).lines().findFirst().orElse(""));
+                System.out.printf(
+                        "without fsync of %s: scenario %d loses data (%s)%n",
+                        skippedSync,
+                        scenarios,
+                        String.valueOf(loss.getMessage()).lines().findFirst().orElse(""));
                 return;
             }
         }
-        throw new AssertionError("no data was lost in " + scenarios + " scenarios without fsync of " + skippedSync);
+        throw new AssertionError(
+                "no data was lost in " + scenarios + " scenarios without fsync of " + skippedSync);
     }
 
-    /** An idle collection has an old commit that still covers the trimmed log entries. The catalog records this, and must keep that record after the collection's next write. */
+    /**
+     * An idle collection has an old commit that still covers the trimmed log entries. The catalog
+     * records this, and must keep that record after the collection's next write.
+     */
     @Test
     void idleCollectionRecoversAfterLogWasTrimmedPastIt() throws IOException {
-        var disk = new PowerFailureDisk(Files.createDirectory(temporary.resolve("limbo")), _ -> true);
-        EngineSettings settings = CrashChild.settings(WatchedFileSystem.path(temporary.resolve("node"), disk));
+        var disk =
+                new PowerFailureDisk(Files.createDirectory(temporary.resolve("limbo")), _ -> true);
+        EngineSettings settings =
+                CrashChild.settings(WatchedFileSystem.path(temporary.resolve("node"), disk));
         var log = new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
         CollectionId idle;
         try (var engine = new TestEngine(settings, log, FlushObserver.NONE)) {
@@ -99,9 +144,13 @@ class PowerCutIT {
             Lsn checkpointLsn = engine.engine().checkpoint();
             for (int i = 0; i < 300; i++) engine.bulkAdd(busy, new float[256]);
             engine.engine().checkpoint();
-            assertThat(engine.engine().log().firstLsn()).as("the log was trimmed past the idle collection's last write").isGreaterThan(checkpointLsn.next());
+            assertThat(engine.engine().log().firstLsn())
+                    .as("the log was trimmed past the idle collection's last write")
+                    .isGreaterThan(checkpointLsn.next());
             engine.bulkAdd(idle, new float[] {2});
-            disk.cutPowerAt(change -> change instanceof Change.Rename && isUnder(change, "collections"), 1); // After the catalog write, before the collection's commit.
+            // After the catalog write, before the collection's commit.
+            disk.cutPowerAt(
+                    change -> change instanceof Change.Rename && isUnder(change, "collections"), 1);
             assertThat(catchThrowable(engine.engine()::checkpoint)).isNotNull();
         }
         disk.restorePower(new Random(1));
@@ -128,7 +177,11 @@ class PowerCutIT {
             switch (random.nextInt(8)) {
                 case 0 -> disk.cutPowerAfter(random.nextInt(60));
                 case 1, 2, 3 -> disk.cutPowerAfter(random.nextInt(1_500));
-                default -> disk.cutPowerAt(CHECKPOINT_BOUNDARIES.get(random.nextInt(CHECKPOINT_BOUNDARIES.size())), 1 + random.nextInt(12));
+                default ->
+                        disk.cutPowerAt(
+                                CHECKPOINT_BOUNDARIES.get(
+                                        random.nextInt(CHECKPOINT_BOUNDARIES.size())),
+                                1 + random.nextInt(12));
             }
             runScenario(directory, disk, workload, incarnation, ledger);
             disk.restorePower(random);
@@ -137,19 +190,39 @@ class PowerCutIT {
             ledger.opened(engine.lastLsn().value(), POWER_FAILURES + 1);
             RecoveredStateCheck.assertMatches(engine, ledger.history().model(workload));
         }
-        assertThat(ledger.last()).as("surviving operations: the workload must make progress between power failures").isGreaterThan(10);
+        assertThat(ledger.last())
+                .as("surviving operations: the workload must make progress between power failures")
+                .isGreaterThan(10);
     }
 
-    /** The boundaries between the steps of a checkpoint. Random selection rarely hits them, but they matter most. */
-    private static final List<Predicate<Change>> CHECKPOINT_BOUNDARIES = List.of(
-            change -> change instanceof Change.Create && change.path().endsWith("catalog.tmp"),
-            change -> change instanceof Change.Rename && change.path().endsWith("catalog.tmp"),
-            change -> change instanceof Change.Rename && isUnder(change, "collections"),
-            change -> change instanceof Change.SyncDirectory && isUnder(change, "collections"),
-            change -> change instanceof Change.Delete && isUnder(change, "log") || change instanceof Change.Rename(Path _, Path to) && to.endsWith("spare"));
+    /**
+     * The boundaries between the steps of a checkpoint. Random selection rarely hits them, but they
+     * matter most.
+     */
+    private static final List<Predicate<Change>> CHECKPOINT_BOUNDARIES =
+            List.of(
+                    change ->
+                            change instanceof Change.Create
+                                    && change.path().endsWith("catalog.tmp"),
+                    change ->
+                            change instanceof Change.Rename
+                                    && change.path().endsWith("catalog.tmp"),
+                    change -> change instanceof Change.Rename && isUnder(change, "collections"),
+                    change ->
+                            change instanceof Change.SyncDirectory
+                                    && isUnder(change, "collections"),
+                    change ->
+                            change instanceof Change.Delete && isUnder(change, "log")
+                                    || change instanceof Change.Rename(Path _, Path to)
+                                            && to.endsWith("spare"));
 
     /** Runs the workload until the power fails. */
-    private static void runScenario(Path directory, PowerFailureDisk disk, Workload workload, int incarnation, OperationLedger ledger) {
+    private static void runScenario(
+            Path directory,
+            PowerFailureDisk disk,
+            Workload workload,
+            int incarnation,
+            OperationLedger ledger) {
         Engine engine;
         try {
             engine = TestEngine.open(CrashChild.settings(directory), CrashChild.log());
@@ -161,21 +234,30 @@ class PowerCutIT {
             ledger.opened(engine.lastLsn().value(), incarnation);
             NaiveEngine model = ledger.history().model(workload);
             compareUnlessOff(engine, disk, model);
-            new WorkloadDriver(engine, workload, incarnation, model, new WorkloadDriver.Listener() {
-                @Override
-                public void begun(long lsn, Op op) {
-                    ledger.begun(lsn);
-                }
+            new WorkloadDriver(
+                            engine,
+                            workload,
+                            incarnation,
+                            model,
+                            new WorkloadDriver.Listener() {
+                                @Override
+                                public void begun(long lsn, Op op) {
+                                    ledger.begun(lsn);
+                                }
 
-                @Override
-                public void acknowledged(long lsn, Op op) {
-                    ledger.acknowledged(lsn);
-                }
-            }).run(OPERATIONS_MAX);
+                                @Override
+                                public void acknowledged(long lsn, Op op) {
+                                    ledger.acknowledged(lsn);
+                                }
+                            })
+                    .run(OPERATIONS_MAX);
         }
     }
 
-    /** Compares the engine with the model, unless the power failed during replay or during a flush that the comparison triggered. */
+    /**
+     * Compares the engine with the model, unless the power failed during replay or during a flush
+     * that the comparison triggered.
+     */
     private static void compareUnlessOff(Engine engine, PowerFailureDisk disk, NaiveEngine model) {
         try {
             RecoveredStateCheck.assertMatches(engine, model);

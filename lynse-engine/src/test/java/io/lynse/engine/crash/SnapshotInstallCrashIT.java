@@ -20,6 +20,12 @@ import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
 import io.lynse.testkit.disk.PowerFailureDisk;
 import io.lynse.testkit.disk.WatchedFileSystem;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,19 +35,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Simulates a power failure before each disk operation while a snapshot is fetched and installed. Afterwards, the node must have either all of its old data, still marked for rebuild, or all of the new data. A failure message names the operation before which the power failed. */
+/**
+ * Simulates a power failure before each disk operation while a snapshot is fetched and installed.
+ * Afterwards, the node must have either all of its old data, still marked for rebuild, or all of
+ * the new data. A failure message names the operation before which the power failed.
+ */
 class SnapshotInstallCrashIT {
 
     private static final float[][] OLD = {{1, 0}, {2, 0}};
     private static final float[][] NEW = {{7, 1}, {8, 1}, {9, 1}};
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private final Random random = new Random(5);
     private TestEngine source;
@@ -57,7 +62,9 @@ class SnapshotInstallCrashIT {
             CollectionId same = old.create("c");
             assertThat(same).isEqualTo(collection);
             old.add(same, Ids.range(0, 2), OLD);
-            old.engine().storage().markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
+            old.engine()
+                    .storage()
+                    .markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
         }
     }
 
@@ -78,7 +85,8 @@ class SnapshotInstallCrashIT {
         boolean old = false;
         boolean replaced = false;
         for (int at = 0; at < all.size(); at++) {
-            if (at < fetched.get() - 3 && random.nextInt(8) > 0) continue; // Sample these operations, because they precede the commit point.
+            // Sample these operations, because they precede the commit point.
+            if (at < fetched.get() - 3 && random.nextInt(8) > 0) continue;
             boolean isNew = crashAndRecover(at, all.get(at));
             old |= !isNew;
             replaced |= isNew;
@@ -87,15 +95,19 @@ class SnapshotInstallCrashIT {
         assertThat(replaced).isTrue();
     }
 
-    /** Records all disk operations of an uninterrupted rebuild. Sets {@code fetched} to their count at the time the files are verified. */
+    /**
+     * Records all disk operations of an uninterrupted rebuild. Sets {@code fetched} to their count
+     * at the time the files are verified.
+     */
     private List<Change> recordChanges(AtomicInteger fetched) throws IOException {
         List<Change> all = new ArrayList<>();
-        DiskWatcher recorder = change -> {
-            synchronized (all) {
-                all.add(change);
-            }
-            return true;
-        };
+        DiskWatcher recorder =
+                change -> {
+                    synchronized (all) {
+                        all.add(change);
+                    }
+                    return true;
+                };
         Path real = newDataDirectory();
         try (Engine engine = Engine.open(settings(WatchedFileSystem.path(real, recorder)))) {
             synchronized (all) {
@@ -114,7 +126,8 @@ class SnapshotInstallCrashIT {
     }
 
     private void replace(Engine engine, Runnable verified) {
-        try (SnapshotLease lease = source.engine().storage().leaseSnapshot(engine.nodeId()); SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
+        try (SnapshotLease lease = source.engine().storage().leaseSnapshot(engine.nodeId());
+                SnapshotReceiver receiver = engine.storage().snapshotReceiver()) {
             receiver.begin(lease.manifest());
             SnapshotTransfers.fetch(lease, receiver, 1 << 16);
             receiver.verify(() -> false);
@@ -123,7 +136,10 @@ class SnapshotInstallCrashIT {
         }
     }
 
-    /** Runs a rebuild with a power failure, recovers, and returns whether the new data was installed. */
+    /**
+     * Runs a rebuild with a power failure, recovers, and returns whether the new data was
+     * installed.
+     */
     private boolean crashAndRecover(int changes, Change before) throws IOException {
         Path real = newDataDirectory();
         var disk = new PowerFailureDisk(real.resolveSibling("limbo"), _ -> true);
@@ -139,9 +155,15 @@ class SnapshotInstallCrashIT {
         try (Engine engine = Engine.open(settings(real))) {
             assertThat(engine.quarantine()).as(when).isNull();
             isNew = engine.storage().abandonment() == null;
-            assertThat(engine.read(collection, new RowSelection.Head(10), true, false).vectors().row(0)).as(when).isEqualTo(isNew ? NEW[0] : OLD[0]);
+            assertThat(
+                            engine.read(collection, new RowSelection.Head(10), true, false)
+                                    .vectors()
+                                    .row(0))
+                    .as(when)
+                    .isEqualTo(isNew ? NEW[0] : OLD[0]);
             assertThat(engine.stats(collection, false).rows()).as(when).isEqualTo(isNew ? 3 : 2);
-            if (!isNew) replace(engine, () -> {}); // A retry must succeed with the files left by the first attempt.
+            // A retry must succeed with the files left by the first attempt.
+            if (!isNew) replace(engine, () -> {});
             assertThat(engine.stats(collection, false).rows()).as(when).isEqualTo(3);
             assertThat(real.resolve("incoming")).as(when).doesNotExist();
             assertThat(real.resolve("outgoing")).as(when).doesNotExist();

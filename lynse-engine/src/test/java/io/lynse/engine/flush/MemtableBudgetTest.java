@@ -2,20 +2,24 @@ package io.lynse.engine.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 
 class MemtableBudgetTest {
 
     private final AtomicInteger waits = new AtomicInteger();
-    private final MemtableBudget budget = new MemtableBudget(100, new FlushObserver() {
-        @Override
-        public void onWait() {
-            waits.incrementAndGet();
-        }
-    });
+    private final MemtableBudget budget =
+            new MemtableBudget(
+                    100,
+                    new FlushObserver() {
+                        @Override
+                        public void onWait() {
+                            waits.incrementAndGet();
+                        }
+                    });
 
     /** A memtable that flushes synchronously when a flush is requested. */
     private final class FakeMemtable implements MemtableBudget.Holder {

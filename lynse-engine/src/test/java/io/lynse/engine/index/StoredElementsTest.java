@@ -3,9 +3,11 @@ package io.lynse.engine.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.ElementType;
+
+import org.junit.jupiter.api.Test;
+
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 class StoredElementsTest {
 
@@ -16,14 +18,29 @@ class StoredElementsTest {
     void everyFloat16ValueRoundTrips() {
         byte[] stored = everyHalf();
         var read = new float[HALVES];
-        StoredElements.read(ElementType.FLOAT16, MemorySegment.ofArray(stored), OFFSET, read, HALVES);
+        StoredElements.read(
+                ElementType.FLOAT16, MemorySegment.ofArray(stored), OFFSET, read, HALVES);
         for (int bits = 0; bits < HALVES; bits++) {
-            if (isFinite(bits)) assertThat(Float.floatToRawIntBits(read[bits])).as("half %04x", bits).isEqualTo(Float.floatToRawIntBits(value(bits)));
-            else assertThat(read[bits]).as("half %04x", bits).matches(number -> !Float.isFinite(number));
+            if (isFinite(bits)) {
+                assertThat(Float.floatToRawIntBits(read[bits]))
+                        .as("half %04x", bits)
+                        .isEqualTo(Float.floatToRawIntBits(value(bits)));
+            } else {
+                assertThat(read[bits])
+                        .as("half %04x", bits)
+                        .matches(number -> !Float.isFinite(number));
+            }
         }
         byte[] written = stored.clone();
         for (int bits = 0; bits < HALVES; bits++) {
-            if (isFinite(bits)) StoredElements.write(ElementType.FLOAT16, new float[] {read[bits]}, 1, MemorySegment.ofArray(written), OFFSET + 2L * bits);
+            if (isFinite(bits)) {
+                StoredElements.write(
+                        ElementType.FLOAT16,
+                        new float[] {read[bits]},
+                        1,
+                        MemorySegment.ofArray(written),
+                        OFFSET + 2L * bits);
+            }
         }
         assertThat(written).isEqualTo(stored);
     }
@@ -35,11 +52,19 @@ class StoredElementsTest {
             double next = value(bits + 1);
             double middle = (current + next) / 2; // exact in float32
             float even = (float) (bits % 2 == 0 ? current : next);
-            float[] written = rounded((float) middle, Math.nextDown((float) middle), Math.nextUp((float) middle), (float) -middle);
-            assertThat(written).as("between %04x and the next value", bits).containsExactly(even, (float) current, (float) next, -even);
+            float[] written =
+                    rounded(
+                            (float) middle,
+                            Math.nextDown((float) middle),
+                            Math.nextUp((float) middle),
+                            (float) -middle);
+            assertThat(written)
+                    .as("between %04x and the next value", bits)
+                    .containsExactly(even, (float) current, (float) next, -even);
         }
         assertThat(rounded(65_519.99f)).containsExactly(65_504);
-        assertThat(Float.floatToRawIntBits(rounded(-1e-9f)[0])).isEqualTo(Float.floatToRawIntBits(-0f));
+        assertThat(Float.floatToRawIntBits(rounded(-1e-9f)[0]))
+                .isEqualTo(Float.floatToRawIntBits(-0f));
     }
 
     @Test
@@ -50,7 +75,11 @@ class StoredElementsTest {
         var read = new float[vector.length + 1];
         StoredElements.read(ElementType.FLOAT32, stored, OFFSET, read, vector.length);
         assertThat(IntStream.range(0, vector.length).map(i -> Float.floatToRawIntBits(read[i])))
-                .containsExactly(IntStream.range(0, vector.length).map(i -> Float.floatToRawIntBits(vector[i])).boxed().toArray(Integer[]::new));
+                .containsExactly(
+                        IntStream.range(0, vector.length)
+                                .map(i -> Float.floatToRawIntBits(vector[i]))
+                                .boxed()
+                                .toArray(Integer[]::new));
         assertThat(read[vector.length]).isZero();
     }
 
@@ -80,7 +109,8 @@ class StoredElementsTest {
     private static float value(int bits) {
         int exponent = bits >> 10 & 31;
         int fraction = bits & 1023;
-        double magnitude = exponent == 0 ? fraction * 0x1p-24 : (1024 + fraction) * Math.pow(2, exponent - 25);
+        double magnitude =
+                exponent == 0 ? fraction * 0x1p-24 : (1024 + fraction) * Math.pow(2, exponent - 25);
         return (float) (bits >> 15 == 0 ? magnitude : -magnitude);
     }
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.row.RowKey;
 import io.lynse.model.RowId;
-import java.util.Random;
-import java.util.function.LongFunction;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.Random;
+import java.util.function.LongFunction;
 
 class IdBloomFilterTest {
 
@@ -43,7 +45,9 @@ class IdBloomFilterTest {
 
     private static IdBloomFilter filled(Kind kind, IdBloomFilter filter) {
         for (int i = 0; i < IDS; i++) filter.add(RowKey.of(kind.id.apply(i)));
-        for (int i = 0; i < IDS; i++) assertThat(filter.mightContain(RowKey.of(kind.id.apply(i)))).isTrue();
+        for (int i = 0; i < IDS; i++) {
+            assertThat(filter.mightContain(RowKey.of(kind.id.apply(i)))).isTrue();
+        }
         return filter;
     }
 

@@ -4,17 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 class StampOrderTest {
 
     // Ordered by clock, then position in the batch, then id.
-    private static final List<StoredRow> ORDERED = List.of(
-            row(1, 0, RowId.of(7)), row(1, 3, RowId.of(2)), row(2, 0, RowId.of(1)), row(2, 0, RowId.of("x")), row(5, 1, RowId.of(0)));
+    private static final List<StoredRow> ORDERED =
+            List.of(
+                    row(1, 0, RowId.of(7)),
+                    row(1, 3, RowId.of(2)),
+                    row(2, 0, RowId.of(1)),
+                    row(2, 0, RowId.of("x")),
+                    row(5, 1, RowId.of(0)));
 
     @Test
     void selectsFirstAndLastRowsForAnyInputOrder() {
@@ -24,7 +31,8 @@ class StampOrderTest {
             for (int n = 0; n <= 6; n++) {
                 int kept = Math.min(n, ORDERED.size());
                 assertThat(chosen(StampOrder.first(n), rows)).isEqualTo(ORDERED.subList(0, kept));
-                assertThat(chosen(StampOrder.last(n), rows)).isEqualTo(ORDERED.subList(ORDERED.size() - kept, ORDERED.size()));
+                assertThat(chosen(StampOrder.last(n), rows))
+                        .isEqualTo(ORDERED.subList(ORDERED.size() - kept, ORDERED.size()));
             }
         }
     }

@@ -8,34 +8,41 @@ import io.lynse.engine.TestEngine;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 class StartupWarmUpIT {
 
     private static final IdleCpuDetector SPARE_CPU = new IdleCpuDetector(() -> 0.9, () -> 0.8);
     private static final IdleCpuDetector NO_SPARE_CPU = new IdleCpuDetector(() -> 0.9, () -> 0.2);
 
-    @TempDir
-    private Path directory;
+    @TempDir private Path directory;
 
     @Test
     void writesAllBatchesUnlessStopped() {
-        assertThat(StartupWarmUp.write(directory.resolve("all"), () -> true)).isEqualTo(StartupWarmUp.BATCHES);
+        assertThat(StartupWarmUp.write(directory.resolve("all"), () -> true))
+                .isEqualTo(StartupWarmUp.BATCHES);
         var checks = new AtomicInteger();
-        assertThat(StartupWarmUp.write(directory.resolve("some"), () -> checks.incrementAndGet() <= 3)).isEqualTo(3);
+        assertThat(
+                        StartupWarmUp.write(
+                                directory.resolve("some"), () -> checks.incrementAndGet() <= 3))
+                .isEqualTo(3);
     }
 
     @Test
     void warmsUpKernelsWhenCpuIsSpare() throws Exception {
         var kernels = new CountDownLatch(1);
-        try (var warmUp = new StartupWarmUp(directory.resolve("warm-up"), SPARE_CPU, () -> false, kernels::countDown)) {
+        try (var warmUp =
+                new StartupWarmUp(
+                        directory.resolve("warm-up"), SPARE_CPU, () -> false, kernels::countDown)) {
             warmUp.start();
             kernels.await();
         }
@@ -59,10 +66,15 @@ class StartupWarmUpIT {
     void waitsWhileOtherProcessesUseTheCpu() {
         var kernels = new AtomicInteger();
         var checks = new CountDownLatch(2);
-        var warmUp = new StartupWarmUp(directory.resolve("warm-up"), NO_SPARE_CPU, () -> {
-            checks.countDown();
-            return false;
-        }, kernels::incrementAndGet);
+        var warmUp =
+                new StartupWarmUp(
+                        directory.resolve("warm-up"),
+                        NO_SPARE_CPU,
+                        () -> {
+                            checks.countDown();
+                            return false;
+                        },
+                        kernels::incrementAndGet);
         warmUp.start();
         await().atMost(Duration.ofMinutes(1)).until(() -> checks.getCount() == 0);
         assertThat(warmUp.isRunning()).isTrue();
@@ -77,12 +89,17 @@ class StartupWarmUpIT {
     void realWorkDefersKernelWarmUpUntilIdle() throws Exception {
         var load = new AtomicReference<>(0.9);
         var samples = new CountDownLatch(2);
-        var cpu = new IdleCpuDetector(() -> {
-            samples.countDown();
-            return load.get();
-        }, () -> 0.8);
+        var cpu =
+                new IdleCpuDetector(
+                        () -> {
+                            samples.countDown();
+                            return load.get();
+                        },
+                        () -> 0.8);
         var kernels = new CountDownLatch(1);
-        try (var warmUp = new StartupWarmUp(directory.resolve("warm-up"), cpu, () -> true, kernels::countDown)) {
+        try (var warmUp =
+                new StartupWarmUp(
+                        directory.resolve("warm-up"), cpu, () -> true, kernels::countDown)) {
             warmUp.start();
             samples.await();
             assertThat(kernels.getCount()).isOne();
@@ -100,7 +117,8 @@ class StartupWarmUpIT {
             engine.add(id, Ids.range(0, 1), new float[] {1, 2});
             engine.engine().close();
             assertThat(engine.engine().health().isWarmingUp()).isFalse();
-            assertThat(directory.resolve("data").resolve("collections").toFile().list()).containsExactly(id.toString());
+            assertThat(directory.resolve("data").resolve("collections").toFile().list())
+                    .containsExactly(id.toString());
         }
     }
 
@@ -109,6 +127,8 @@ class StartupWarmUpIT {
         assertThat(new IdleCpuDetector(() -> 0.3, () -> 0.0).hasSpareCpu()).isTrue();
         assertThat(new IdleCpuDetector(() -> 1.0, () -> 0.5).hasSpareCpu()).isTrue();
         assertThat(new IdleCpuDetector(() -> 0.6, () -> 0.0).hasSpareCpu()).isFalse();
-        assertThat(new IdleCpuDetector(() -> -1.0, () -> 0.5).hasSpareCpu()).as("not known yet").isFalse();
+        assertThat(new IdleCpuDetector(() -> -1.0, () -> 0.5).hasSpareCpu())
+                .as("not known yet")
+                .isFalse();
     }
 }

@@ -3,6 +3,14 @@ package io.lynse.http.app;
 import io.lynse.http.text.JsonKeys;
 import io.lynse.http.text.Spelling;
 import io.lynse.http.text.TextFile;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,14 +18,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The file named by {@code --config}. It is JSON if its name ends in {@code .json}, and INI otherwise. Keys are the flag names with underscores, at the top level or in a {@code server} section, which takes precedence. Other INI sections are ignored.
+ * The file named by {@code --config}. It is JSON if its name ends in {@code .json}, and INI
+ * otherwise. Keys are the flag names with underscores, at the top level or in a {@code server}
+ * section, which takes precedence. Other INI sections are ignored.
  *
  * @param warnings describe the parts of the file that have no effect
  */
@@ -38,7 +43,9 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
         } catch (TextFile.UnreadableException e) {
             throw new SettingsException("config file " + e.getMessage());
         }
-        return path.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? json(path, text) : ini(path, text);
+        return path.toString().toLowerCase(Locale.ROOT).endsWith(".json")
+                ? json(path, text)
+                : ini(path, text);
     }
 
     private static ConfigFile json(Path path, String text) {
@@ -47,10 +54,22 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
             root = JsonMapper.shared().readTree(text);
         } catch (JacksonException malformed) {
             var at = malformed.getLocation();
-            throw new SettingsException("config file " + path + " is not JSON: " + malformed.getOriginalMessage()
-                    + (at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")"));
+            throw new SettingsException(
+                    "config file "
+                            + path
+                            + " is not JSON: "
+                            + malformed.getOriginalMessage()
+                            + (at == null
+                                    ? ""
+                                    : " (line "
+                                            + at.getLineNr()
+                                            + ", column "
+                                            + at.getColumnNr()
+                                            + ")"));
         }
-        if (!(root instanceof ObjectNode top)) throw new SettingsException("config file " + path + " must hold a JSON object");
+        if (!(root instanceof ObjectNode top)) {
+            throw new SettingsException("config file " + path + " must hold a JSON object");
+        }
         var values = new LinkedHashMap<String, String>();
         put(path, top, values);
         if (top.get(SECTION) instanceof ObjectNode section) put(path, section, values);
@@ -58,16 +77,28 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
     }
 
     private static void put(Path path, ObjectNode from, Map<String, String> into) {
-        from.forEachEntry((key, value) -> {
-            if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
-                into.put(key, value.valueStream().map(JsonNode::asString).collect(Collectors.joining(",")));
-            } else if (value.isValueNode()) {
-                if (!value.isNull()) into.put(key, value.asString());
-            } else if (!key.equals(SECTION)) {
-                throw new SettingsException("config file " + path + ": key '" + key + "' must be a text, a number, a boolean or a list"
-                        + (value.isObject() ? Spelling.suggestion(key, List.of(SECTION)) : " of these"));
-            }
-        });
+        from.forEachEntry(
+                (key, value) -> {
+                    if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
+                        into.put(
+                                key,
+                                value.valueStream()
+                                        .map(JsonNode::asString)
+                                        .collect(Collectors.joining(",")));
+                    } else if (value.isValueNode()) {
+                        if (!value.isNull()) into.put(key, value.asString());
+                    } else if (!key.equals(SECTION)) {
+                        throw new SettingsException(
+                                "config file "
+                                        + path
+                                        + ": key '"
+                                        + key
+                                        + "' must be a text, a number, a boolean or a list"
+                                        + (value.isObject()
+                                                ? Spelling.suggestion(key, List.of(SECTION))
+                                                : " of these"));
+                    }
+                });
     }
 
     private static ConfigFile ini(Path path, String text) {
@@ -81,34 +112,58 @@ record ConfigFile(@Nullable Path path, Map<String, String> values, List<String> 
             String line = raw.strip();
             if (line.isEmpty() || line.startsWith("#") || line.startsWith(";")) continue;
             if (line.startsWith("[")) {
-                if (!line.endsWith("]")) throw new SettingsException("config file " + path + ", line " + number + ": expected [section]");
+                if (!line.endsWith("]")) {
+                    throw new SettingsException(
+                            "config file " + path + ", line " + number + ": expected [section]");
+                }
                 String name = line.substring(1, line.length() - 1);
                 current = name.equals(SECTION) ? section : new LinkedHashMap<>();
                 if (!name.equals(SECTION)) {
-                    warnings.add("unknown section " + line + " on line " + number + " is ignored"
-                            + Spelling.suggestion(name, List.of(SECTION)));
+                    warnings.add(
+                            "unknown section "
+                                    + line
+                                    + " on line "
+                                    + number
+                                    + " is ignored"
+                                    + Spelling.suggestion(name, List.of(SECTION)));
                 }
                 continue;
             }
             int equals = line.indexOf('=');
             if (equals < 1) {
-                throw new SettingsException("config file " + path + ", line " + number + ": expected key = value"
-                        + (line.startsWith("{") ? " (the name of a JSON file must end in .json)" : ""));
+                throw new SettingsException(
+                        "config file "
+                                + path
+                                + ", line "
+                                + number
+                                + ": expected key = value"
+                                + (line.startsWith("{")
+                                        ? " (the name of a JSON file must end in .json)"
+                                        : ""));
             }
             String key = line.substring(0, equals).strip();
             String value = line.substring(equals + 1).strip();
-            if (current.put(key, value) != null) warnings.add(JsonKeys.duplicateWarning(key, number));
+            if (current.put(key, value) != null) {
+                warnings.add(JsonKeys.duplicateWarning(key, number));
+            }
             String extra = probablyUnintended(value);
-            if (extra != null) warnings.add("the value of '" + key + "' on line " + number + " includes " + extra);
+            if (extra != null) {
+                warnings.add("the value of '" + key + "' on line " + number + " includes " + extra);
+            }
         }
         top.putAll(section);
         return new ConfigFile(path, top, warnings);
     }
 
-    /** INI values are literal, because an API key can contain any character. Some characters still merit a warning. */
+    /**
+     * INI values are literal, because an API key can contain any character. Some characters still
+     * merit a warning.
+     */
     private static @Nullable String probablyUnintended(String value) {
         if (value.matches("([\"']).*\\1")) return "its quotes; INI values are not quoted";
-        if (value.matches(".*\\s[#;].*")) return "the text after # or ;. Put a comment on its own line";
+        if (value.matches(".*\\s[#;].*")) {
+            return "the text after # or ;. Put a comment on its own line";
+        }
         if (value.contains("\u00a0")) return "a non-breaking space";
         return null;
     }

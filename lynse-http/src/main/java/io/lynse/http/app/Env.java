@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The environment variables that supply a picocli option that is not on the command line. The first one that is set wins. */
+/**
+ * The environment variables that supply a picocli option that is not on the command line. The first
+ * one that is set wins.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
 public @interface Env {

@@ -12,10 +12,9 @@ import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
+
 import jakarta.servlet.Filter;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -27,9 +26,14 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
- * The whole public HTTP API. A service imports it into an auto-configured application that {@link ServeOptions#application} made, and
- * gives two beans: its {@link Backend} and its {@link ServiceInfo}. A request passes the filters in this order: id and timer, key, body limits.
+ * The whole public HTTP API. A service imports it into an auto-configured application that {@link
+ * ServeOptions#application} made, and gives two beans: its {@link Backend} and its {@link
+ * ServiceInfo}. A request passes the filters in this order: id and timer, key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, TlsSettings.class})
@@ -42,45 +46,72 @@ public class HttpApi {
     private static final int CONNECTIONS_MAX = 8192; // Tomcat's default
 
     /** Spring settings that the API relies on; no flag changes them. */
-    private static final Map<String, Object> FIXED_PROPERTIES = Map.ofEntries(
-            Map.entry("spring.threads.virtual.enabled", "true"),
-            Map.entry("server.shutdown", "graceful"),
-            Map.entry("server.tomcat.max-keep-alive-requests", "-1"),
-            // The accept backlog, subject to the kernel's limit. Tomcat's default of 100 caused connection resets under bursts of clients.
-            Map.entry("server.tomcat.accept-count", "4096"),
-            // Tomcat allocates this much for every request in progress. Long query strings do not count toward it.
-            Map.entry("server.max-http-request-header-size", Math.clamp(Runtime.getRuntime().maxMemory() / 4 / CONNECTIONS_MAX, 16 << 10, 64 << 10)),
-            // A rejected body is drained up to this size, so that the client can read the error response.
-            Map.entry("server.tomcat.max-swallow-size", "64MB"),
-            // The API contract requires an empty body for 404, never an error page.
-            Map.entry("spring.web.resources.add-mappings", "false"),
-            Map.entry("logging.level.org.springframework.web.servlet.PageNotFound", "error"),
-            // One JSON line per event, with its keys and values.
-            Map.entry("logging.structured.format.console", "logstash"),
-            // Ratis logs every vote and role change, and a page of text at startup. Lynse logs the metadata events that operators need.
-            Map.entry("logging.level.org.apache.ratis", "warn"),
-            // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs an unreachable node once.
-            Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),
-            // The service reports a startup failure in one actionable line, without a stack trace or a duplicate message.
-            Map.entry("logging.level.org.springframework.boot.SpringApplication", "off"),
-            Map.entry("logging.level.org.springframework.boot.diagnostics.LoggingFailureAnalysisReporter", "off"),
-            Map.entry("logging.level.org.springframework.boot.autoconfigure.logging.ConditionEvaluationReportLogger", "off"),
-            Map.entry("logging.level.org.springframework.boot.tomcat.servlet.DeferredServletContainerInitializers", "off"),
-            Map.entry("logging.level.org.springframework.boot.web.server.servlet.context", "error"),
-            Map.entry("spring.autoconfigure.exclude", "org.springframework.boot.webmvc.autoconfigure.error.ErrorMvcAutoConfiguration,"
-                    + "org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration"),
-            // The codecs read bytes and handle their own encoding. No route accepts a form.
-            Map.entry("spring.servlet.encoding.enabled", "false"),
-            Map.entry("spring.mvc.formcontent.filter.enabled", "false"),
-            // Observations cost about 12 us per request, including on fast-path routes. Requests have their own timers.
-            Map.entry("management.observations.enable.http.server.requests", "false"),
-            Map.entry("management.endpoints.web.base-path", "/"),
-            Map.entry("management.endpoints.web.discovery.enabled", "false"),
-            Map.entry("management.endpoints.web.exposure.include", "prometheus,metrics"),
-            Map.entry("management.endpoints.web.path-mapping.prometheus", "metrics"),
-            Map.entry("management.endpoints.web.path-mapping.metrics", "meters"));
+    private static final Map<String, Object> FIXED_PROPERTIES =
+            Map.ofEntries(
+                    Map.entry("spring.threads.virtual.enabled", "true"),
+                    Map.entry("server.shutdown", "graceful"),
+                    Map.entry("server.tomcat.max-keep-alive-requests", "-1"),
+                    // The accept backlog, subject to the kernel's limit. Tomcat's default of 100
+                    // caused connection resets under bursts of clients.
+                    Map.entry("server.tomcat.accept-count", "4096"),
+                    // Tomcat allocates this much for every request in progress. Long query strings
+                    // do not count toward it.
+                    Map.entry(
+                            "server.max-http-request-header-size",
+                            Math.clamp(
+                                    Runtime.getRuntime().maxMemory() / 4 / CONNECTIONS_MAX,
+                                    16 << 10,
+                                    64 << 10)),
+                    // A rejected body is drained up to this size, so that the client can read the
+                    // error response.
+                    Map.entry("server.tomcat.max-swallow-size", "64MB"),
+                    // The API contract requires an empty body for 404, never an error page.
+                    Map.entry("spring.web.resources.add-mappings", "false"),
+                    Map.entry(
+                            "logging.level.org.springframework.web.servlet.PageNotFound", "error"),
+                    // One JSON line per event, with its keys and values.
+                    Map.entry("logging.structured.format.console", "logstash"),
+                    // Ratis logs every vote and role change, and a page of text at startup. Lynse
+                    // logs the metadata events that operators need.
+                    Map.entry("logging.level.org.apache.ratis", "warn"),
+                    // gRPC logs each failed name lookup, such as while a pod restarts. Lynse logs
+                    // an unreachable node once.
+                    Map.entry("logging.level.io.grpc.internal.ManagedChannelImpl", "error"),
+                    // The service reports a startup failure in one actionable line, without a stack
+                    // trace or a duplicate message.
+                    Map.entry("logging.level.org.springframework.boot.SpringApplication", "off"),
+                    Map.entry(
+                            "logging.level.org.springframework.boot.diagnostics.LoggingFailureAnalysisReporter",
+                            "off"),
+                    Map.entry(
+                            "logging.level.org.springframework.boot.autoconfigure.logging.ConditionEvaluationReportLogger",
+                            "off"),
+                    Map.entry(
+                            "logging.level.org.springframework.boot.tomcat.servlet.DeferredServletContainerInitializers",
+                            "off"),
+                    Map.entry(
+                            "logging.level.org.springframework.boot.web.server.servlet.context",
+                            "error"),
+                    Map.entry(
+                            "spring.autoconfigure.exclude",
+                            "org.springframework.boot.webmvc.autoconfigure.error.ErrorMvcAutoConfiguration,"
+                                + "org.springframework.boot.servlet.autoconfigure.MultipartAutoConfiguration"),
+                    // The codecs read bytes and handle their own encoding. No route accepts a form.
+                    Map.entry("spring.servlet.encoding.enabled", "false"),
+                    Map.entry("spring.mvc.formcontent.filter.enabled", "false"),
+                    // Observations cost about 12 us per request, including on fast-path routes.
+                    // Requests have their own timers.
+                    Map.entry("management.observations.enable.http.server.requests", "false"),
+                    Map.entry("management.endpoints.web.base-path", "/"),
+                    Map.entry("management.endpoints.web.discovery.enabled", "false"),
+                    Map.entry("management.endpoints.web.exposure.include", "prometheus,metrics"),
+                    Map.entry("management.endpoints.web.path-mapping.prometheus", "metrics"),
+                    Map.entry("management.endpoints.web.path-mapping.metrics", "meters"));
 
-    /** Returns a Spring Boot application with the settings that the API relies on, overridden by the given settings. */
+    /**
+     * Returns a Spring Boot application with the settings that the API relies on, overridden by the
+     * given settings.
+     */
     public static SpringApplication application(Class<?> main, Map<String, Object> settings) {
         var all = new LinkedHashMap<>(FIXED_PROPERTIES);
         all.putAll(settings);
@@ -92,12 +123,16 @@ public class HttpApi {
 
     @Bean
     RouteContext routeContext(HttpApiSettings settings) {
-        return new RouteContext(new Limits(settings.maxTopK(), settings.maxBatchVectors()), settings.requestTimeout(),
-                settings.slowQuery(), settings.auditLog());
+        return new RouteContext(
+                new Limits(settings.maxTopK(), settings.maxBatchVectors()),
+                settings.requestTimeout(),
+                settings.slowQuery(),
+                settings.auditLog());
     }
 
     @Bean
-    TomcatCustomizer tomcatCustomizer(@Value("${lynse.http.drain-timeout:1s}") Duration drainTimeout) {
+    TomcatCustomizer tomcatCustomizer(
+            @Value("${lynse.http.drain-timeout:1s}") Duration drainTimeout) {
         return new TomcatCustomizer(Runtime.getRuntime().maxMemory() / 8, drainTimeout);
     }
 
@@ -118,7 +153,8 @@ public class HttpApi {
 
     @Bean
     FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(HttpApiSettings settings) {
-        FilterRegistrationBean<ApiKeyFilter> registration = registered(new ApiKeyFilter(settings.keys()), 1);
+        FilterRegistrationBean<ApiKeyFilter> registration =
+                registered(new ApiKeyFilter(settings.keys()), 1);
         registration.setEnabled(settings.apiKey() != null);
         return registration;
     }
@@ -130,8 +166,15 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<BodyFilter> bodyFilter(HttpApiSettings settings, RequestBudgets budgets) {
-        return registered(new BodyFilter(settings.jsonLimit().toBytes(), settings.payloadLimit().toBytes(), settings.requestTimeout(), budgets::request), 2);
+    FilterRegistrationBean<BodyFilter> bodyFilter(
+            HttpApiSettings settings, RequestBudgets budgets) {
+        return registered(
+                new BodyFilter(
+                        settings.jsonLimit().toBytes(),
+                        settings.payloadLimit().toBytes(),
+                        settings.requestTimeout(),
+                        budgets::request),
+                2);
     }
 
     @Bean

@@ -2,24 +2,31 @@ package io.lynse.http.app;
 
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.memory.MachineResources;
-import java.time.Duration;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
+
+import java.time.Duration;
+import java.util.List;
 
 /**
  * The limits of the HTTP API. A count of 0 disables that limit.
  *
  * @param apiKey the key that clients must send, or null for none
  * @param acceptedApiKeys additional keys that are accepted during key rotation
- * @param requestMemory the off-heap bytes that requests may hold at once (large bodies and their decoded data), above which new requests get a 429; null for a quarter of the machine's or container's memory
- * @param requestHeap the heap bytes that requests may hold at once (small bodies, parsed JSON, responses), above which new requests get a 429; null for a quarter of the maximum heap
+ * @param requestMemory the off-heap bytes that requests may hold at once (large bodies and their
+ *     decoded data), above which new requests get a 429; null for a quarter of the machine's or
+ *     container's memory
+ * @param requestHeap the heap bytes that requests may hold at once (small bodies, parsed JSON,
+ *     responses), above which new requests get a 429; null for a quarter of the maximum heap
  * @param slowQuery searches that take longer are logged; zero disables this
  * @param maxBatchVectors the maximum number of vectors or ids in one request
- * @param maxCollectionVectors the maximum number of vectors in a collection, enforced by the service
- * @param maxCollectionVectorBytes the maximum size of a collection's vectors, enforced by the service
+ * @param maxCollectionVectors the maximum number of vectors in a collection, enforced by the
+ *     service
+ * @param maxCollectionVectorBytes the maximum size of a collection's vectors, enforced by the
+ *     service
  */
 @ConfigurationProperties("lynse.http")
 public record HttpApiSettings(
@@ -44,14 +51,24 @@ public record HttpApiSettings(
         var keys = new ApiKeys(apiKey, acceptedApiKeys);
         apiKey = keys.own();
         acceptedApiKeys = keys.accepted();
-        if (!requestTimeout.isPositive()) throw new IllegalArgumentException("lynse.http.request-timeout must be above 0: " + requestTimeout);
-        if (jsonLimit.toBytes() < 1 || payloadLimit.toBytes() < 1) throw new IllegalArgumentException("lynse.http body limits must be above 0");
+        if (!requestTimeout.isPositive()) {
+            throw new IllegalArgumentException(
+                    "lynse.http.request-timeout must be above 0: " + requestTimeout);
+        }
+        if (jsonLimit.toBytes() < 1 || payloadLimit.toBytes() < 1) {
+            throw new IllegalArgumentException("lynse.http body limits must be above 0");
+        }
         if (jsonLimit.toBytes() > MAX_BODY || payloadLimit.toBytes() > MAX_BODY) {
-            throw new IllegalArgumentException("lynse.http body limits must stay below 2 GB, because a body must fit into one buffer");
+            throw new IllegalArgumentException(
+                    "lynse.http body limits must stay below 2 GB, because a body must fit into one"
+                            + " buffer");
         }
         atLeastOne("request-memory", requestMemory);
         atLeastOne("request-heap", requestHeap);
-        if (maxTopK < 0 || maxBatchVectors < 0 || maxCollectionVectors < 0 || maxCollectionVectorBytes < 0) {
+        if (maxTopK < 0
+                || maxBatchVectors < 0
+                || maxCollectionVectors < 0
+                || maxCollectionVectorBytes < 0) {
             throw new IllegalArgumentException("lynse.http limits must not be negative");
         }
     }
@@ -71,13 +88,26 @@ public record HttpApiSettings(
     }
 
     private static void atLeastOne(String name, @Nullable DataSize size) {
-        if (size != null && size.toBytes() < 1) throw new IllegalArgumentException("lynse.http." + name + " must be above 0: " + size);
+        if (size != null && size.toBytes() < 1) {
+            throw new IllegalArgumentException("lynse.http." + name + " must be above 0: " + size);
+        }
     }
 
     /** Describes the settings without revealing the keys. */
     @Override
     public String toString() {
-        return "HttpApiSettings[key=" + keys() + ", jsonLimit=" + jsonLimit + ", payloadLimit=" + payloadLimit
-                + ", requestTimeout=" + requestTimeout + ", maxTopK=" + maxTopK + ", maxBatchVectors=" + maxBatchVectors + "]";
+        return "HttpApiSettings[key="
+                + keys()
+                + ", jsonLimit="
+                + jsonLimit
+                + ", payloadLimit="
+                + payloadLimit
+                + ", requestTimeout="
+                + requestTimeout
+                + ", maxTopK="
+                + maxTopK
+                + ", maxBatchVectors="
+                + maxBatchVectors
+                + "]";
     }
 }

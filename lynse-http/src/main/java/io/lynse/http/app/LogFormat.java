@@ -10,12 +10,19 @@ enum LogFormat {
     /** One readable line per event. */
     TEXT;
 
-    /** {@code bin/lynse} sets this system property. Java cannot test standard output separately from standard input. */
+    /**
+     * {@code bin/lynse} sets this system property. Java cannot test standard output separately from
+     * standard input.
+     */
     static final String TERMINAL_PROPERTY = "lynse.terminal";
 
-    /** Values can come from clients, so control characters are replaced before they reach a terminal. */
+    /**
+     * Values can come from clients, so control characters are replaced before they reach a
+     * terminal.
+     */
     private static final String TEXT_PATTERN =
-            "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %replace(%msg %kvp){'[\\x00-\\x1f\\x7f-\\x9f]', '?'}%n%ex";
+            "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %replace(%msg %kvp){'[\\x00-\\x1f\\x7f-\\x9f]',"
+                    + " '?'}%n%ex";
 
     /**
      * Returns the format for a value of {@code --log-format}.
@@ -27,14 +34,19 @@ enum LogFormat {
             case "json" -> JSON;
             case "text" -> TEXT;
             case "auto" -> terminal ? TEXT : JSON;
-            default -> throw new SettingsException("--log-format must be auto, json or text: " + setting);
+            default ->
+                    throw new SettingsException(
+                            "--log-format must be auto, json or text: " + setting);
         };
     }
 
-    /** Returns the Spring properties for this format at a log level, which must be in lower case. */
+    /**
+     * Returns the Spring properties for this format at a log level, which must be in lower case.
+     */
     Map<String, Object> springProperties(String level) {
         if (this == JSON) return Map.of("logging.level.root", level);
-        // At the default level, libraries log only warnings and errors. The debug and trace levels include them.
+        // At the default level, libraries log only warnings and errors. The debug and trace levels
+        // include them.
         boolean quiet = level.equals("info");
         return Map.of(
                 "logging.structured.format.console", "",

@@ -1,6 +1,13 @@
 package io.lynse.http.app;
 
 import io.lynse.http.text.Spelling;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -10,12 +17,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.IDefaultValueProvider;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
-/** Supplies the value of an option that is not on the command line. It tries the option's environment variables (see {@link Env}), then the {@code --config} file, and otherwise keeps the default. It records the source of each value for error messages. */
+/**
+ * Supplies the value of an option that is not on the command line. It tries the option's
+ * environment variables (see {@link Env}), then the {@code --config} file, and otherwise keeps the
+ * default. It records the source of each value for error messages.
+ */
 final class OptionSources implements IDefaultValueProvider {
 
     private static final String CONFIG = "--config";
@@ -29,15 +36,20 @@ final class OptionSources implements IDefaultValueProvider {
         this.file = file;
     }
 
-    /** Finds {@code --config} before parsing, because picocli requests default values before it reads the arguments. */
+    /**
+     * Finds {@code --config} before parsing, because picocli requests default values before it
+     * reads the arguments.
+     */
     static OptionSources of(List<String> args, Map<String, String> environment) {
         Path path = null;
         for (int i = 0; i < args.size(); i++) {
             String arg = args.get(i);
-            if (arg.startsWith(CONFIG + "=")) path = Path.of(arg.substring(CONFIG.length() + 1));
-            else if (arg.equals(CONFIG) && i + 1 < args.size()) path = Path.of(args.get(i + 1));
+            if (arg.startsWith(CONFIG + "=")) {
+                path = Path.of(arg.substring(CONFIG.length() + 1));
+            } else if (arg.equals(CONFIG) && i + 1 < args.size()) path = Path.of(args.get(i + 1));
         }
-        return new OptionSources(environment, path == null ? ConfigFile.NONE : ConfigFile.read(path));
+        return new OptionSources(
+                environment, path == null ? ConfigFile.NONE : ConfigFile.read(path));
     }
 
     @Override
@@ -45,18 +57,27 @@ final class OptionSources implements IDefaultValueProvider {
         if (!(arg instanceof OptionSpec option)) return null;
         for (String variable : variables(option)) {
             String value = environment.get(variable);
-            if (value != null && !value.isBlank()) return from("environment variable " + variable, option, value);
+            if (value != null && !value.isBlank()) {
+                return from("environment variable " + variable, option, value);
+            }
         }
         for (String key : keys(option)) {
             String value = file.values().get(key);
-            if (value != null) return from("config file " + file.path() + ", key '" + key + "'", option, value);
+            if (value != null) {
+                return from("config file " + file.path() + ", key '" + key + "'", option, value);
+            }
         }
         return null;
     }
 
-    /** Returns the source of the option's value as a prefix for an error message, or an empty string for the command line. */
+    /**
+     * Returns the source of the option's value as a prefix for an error message, or an empty string
+     * for the command line.
+     */
     String origin(@Nullable ArgSpec arg) {
-        return arg instanceof OptionSpec option && origins.containsKey(option.longestName()) ? origins.get(option.longestName()) + ": " : "";
+        return arg instanceof OptionSpec option && origins.containsKey(option.longestName())
+                ? origins.get(option.longestName()) + ": "
+                : "";
     }
 
     /**
@@ -67,17 +88,24 @@ final class OptionSources implements IDefaultValueProvider {
     void checkKeys(List<OptionSpec> options) {
         var known = new HashSet<>(ServeOptions.OTHER_ROLE_KEYS);
         options.forEach(option -> known.addAll(keys(option)));
-        String unknown = file.values().keySet().stream()
-                .filter(key -> !known.contains(key))
-                .map(key -> "unknown key '" + key + "'" + Spelling.suggestion(key, known))
-                .collect(Collectors.joining(", "));
+        String unknown =
+                file.values().keySet().stream()
+                        .filter(key -> !known.contains(key))
+                        .map(key -> "unknown key '" + key + "'" + Spelling.suggestion(key, known))
+                        .collect(Collectors.joining(", "));
         if (unknown.isEmpty()) return;
         throw new SettingsException(
-                "config file " + file.path() + ": " + unknown + "; keys are flag names with underscores");
+                "config file "
+                        + file.path()
+                        + ": "
+                        + unknown
+                        + "; keys are flag names with underscores");
     }
 
     List<String> warnings() {
-        return file.warnings().stream().map(warning -> "config file " + file.path() + ": " + warning).toList();
+        return file.warnings().stream()
+                .map(warning -> "config file " + file.path() + ": " + warning)
+                .toList();
     }
 
     private String from(String origin, OptionSpec option, String value) {

@@ -6,7 +6,10 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
 
-/** Logs the end of startup with the HTTP address and the heap size. The text log omits Spring's own messages. */
+/**
+ * Logs the end of startup with the HTTP address and the heap size. The text log omits Spring's own
+ * messages.
+ */
 final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(ReadyLog.class);

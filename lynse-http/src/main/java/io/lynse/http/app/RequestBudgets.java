@@ -30,11 +30,21 @@ public final class RequestBudgets implements MeterBinder {
     }
 
     private static void bind(MeterRegistry registry, String kind, MemoryBudget budget) {
-        Gauge.builder("lynse.request.memory", budget, MemoryBudget::usedBytes).baseUnit("bytes").tag("kind", kind)
-                .description("memory that requests currently hold: bodies, decoded data and responses").register(registry);
-        Gauge.builder("lynse.request.memory.max", budget, MemoryBudget::bytesMax).baseUnit("bytes").tag("kind", kind)
-                .description("memory that requests may hold at once; further requests get a 429").register(registry);
-        FunctionCounter.builder("lynse.request.memory.refused", budget, MemoryBudget::rejections).tag("kind", kind)
-                .description("requests rejected because this memory budget was exhausted or too small").register(registry);
+        Gauge.builder("lynse.request.memory", budget, MemoryBudget::usedBytes)
+                .baseUnit("bytes")
+                .tag("kind", kind)
+                .description(
+                        "memory that requests currently hold: bodies, decoded data and responses")
+                .register(registry);
+        Gauge.builder("lynse.request.memory.max", budget, MemoryBudget::bytesMax)
+                .baseUnit("bytes")
+                .tag("kind", kind)
+                .description("memory that requests may hold at once; further requests get a 429")
+                .register(registry);
+        FunctionCounter.builder("lynse.request.memory.refused", budget, MemoryBudget::rejections)
+                .tag("kind", kind)
+                .description(
+                        "requests rejected because this memory budget was exhausted or too small")
+                .register(registry);
     }
 }

@@ -1,14 +1,19 @@
 package io.lynse.http.app;
 
 import io.lynse.model.ProductVersion;
-import java.security.Security;
-import java.util.List;
-import java.util.Map;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Parses and runs a serve command. An invalid setting produces one line on standard error and exit code 2. */
+import java.security.Security;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Parses and runs a serve command. An invalid setting produces one line on standard error and exit
+ * code 2.
+ */
 public final class ServeCommand {
 
     private ServeCommand() {}
@@ -20,7 +25,11 @@ public final class ServeCommand {
      * @param environment the environment variables, as from {@link System#getenv()}
      * @return the exit code
      */
-    public static int run(Object command, ServeOptions options, List<String> args, Map<String, String> environment) {
+    public static int run(
+            Object command,
+            ServeOptions options,
+            List<String> args,
+            Map<String, String> environment) {
         shortenDnsCaching();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
         line.getCommandSpec().version(ProductVersion.line());
@@ -32,25 +41,40 @@ public final class ServeCommand {
         }
         sources.warnings().forEach(warning -> line.getErr().println("lynse: warning: " + warning));
         line.setDefaultValueProvider(sources);
-        line.setParameterExceptionHandler((rejected, _) -> reportUsageError(line, sources.origin(rejected.getArgSpec()) + rejected.getMessage()));
-        line.setExecutionStrategy(parsed -> {
-            if (CommandLine.executeHelpRequest(parsed) instanceof Integer exitCode) return exitCode;
-            try {
-                sources.checkKeys(line.getCommandSpec().options());
-                options.check();
-            } catch (SettingsException invalid) {
-                throw new ParameterException(line, invalid.getMessage());
-            }
-            return new CommandLine.RunLast().execute(parsed);
-        });
-        line.setExecutionExceptionHandler((failed, _, _) -> {
-            if (failed instanceof SettingsException invalid) return reportUsageError(line, invalid.getMessage());
-            throw failed;
-        });
+        line.setParameterExceptionHandler(
+                (rejected, _) ->
+                        reportUsageError(
+                                line,
+                                sources.origin(rejected.getArgSpec()) + rejected.getMessage()));
+        line.setExecutionStrategy(
+                parsed -> {
+                    if (CommandLine.executeHelpRequest(parsed) instanceof Integer exitCode) {
+                        return exitCode;
+                    }
+                    try {
+                        sources.checkKeys(line.getCommandSpec().options());
+                        options.check();
+                    } catch (SettingsException invalid) {
+                        throw new ParameterException(line, invalid.getMessage());
+                    }
+                    return new CommandLine.RunLast().execute(parsed);
+                });
+        line.setExecutionExceptionHandler(
+                (failed, _, _) -> {
+                    if (failed instanceof SettingsException invalid) {
+                        return reportUsageError(line, invalid.getMessage());
+                    }
+                    throw failed;
+                });
         return line.execute(args.toArray(String[]::new));
     }
 
-    /** Shortens DNS caching. A restarted container may have a new address, and its name does not resolve while it is down. By default, the JDK caches successful lookups for 30 s and failed ones for 10 s, and gRPC caches for 30 s. Both read these properties before their first lookup. */
+    /**
+     * Shortens DNS caching. A restarted container may have a new address, and its name does not
+     * resolve while it is down. By default, the JDK caches successful lookups for 30 s and failed
+     * ones for 10 s, and gRPC caches for 30 s. Both read these properties before their first
+     * lookup.
+     */
     private static void shortenDnsCaching() {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
@@ -64,9 +88,14 @@ public final class ServeCommand {
             public IOptionRenderer createDefaultOptionRenderer() {
                 IOptionRenderer standard = super.createDefaultOptionRenderer();
                 return (option, label, scheme) -> {
-                    Ansi.Text[][] rows = standard.render(option, label, scheme); // the fifth column is the description
+                    // The fifth column is the description.
+                    Ansi.Text[][] rows = standard.render(option, label, scheme);
                     List<String> variables = OptionSources.variables(option);
-                    if (!variables.isEmpty()) rows[rows.length - 1][4] = rows[rows.length - 1][4].concat(" (" + String.join(", ", variables) + ")");
+                    if (!variables.isEmpty()) {
+                        rows[rows.length - 1][4] =
+                                rows[rows.length - 1][4].concat(
+                                        " (" + String.join(", ", variables) + ")");
+                    }
                     return rows;
                 };
             }

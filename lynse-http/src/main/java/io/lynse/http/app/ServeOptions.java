@@ -2,107 +2,210 @@ package io.lynse.http.app;
 
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+
+import picocli.CommandLine.Option;
+
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.springframework.boot.SpringApplication;
-import picocli.CommandLine.Option;
 
 /**
- * A picocli mixin with the flags of {@code lynse serve} that both services share. A service declares its own options next to it, with {@link Env} for their environment variables, and starts through {@link ServeCommand#run}.
+ * A picocli mixin with the flags of {@code lynse serve} that both services share. A service
+ * declares its own options next to it, with {@link Env} for their environment variables, and starts
+ * through {@link ServeCommand#run}.
+ *
  * <p>The order of precedence is: command line, environment, {@code --config} file, default.
  */
 public final class ServeOptions {
 
-    /** Coordinator keys that are tolerated in any config file, so that both roles can share one file. */
-    static final Set<String> OTHER_ROLE_KEYS = Set.of("cluster_config", "cluster_state", "shard_api_key", "accepted_shard_api_keys", "coordinator_id", "coordinator_uri",
-            "coordinator_lease_secs", "metadata_owners", "metadata_wait_secs", "health_interval_secs", "health_failures", "health_fast_failover",
-            "require_witness", "adopt_copy");
+    /**
+     * Coordinator keys that are tolerated in any config file, so that both roles can share one
+     * file.
+     */
+    static final Set<String> OTHER_ROLE_KEYS =
+            Set.of(
+                    "cluster_config",
+                    "cluster_state",
+                    "shard_api_key",
+                    "accepted_shard_api_keys",
+                    "coordinator_id",
+                    "coordinator_uri",
+                    "coordinator_lease_secs",
+                    "metadata_owners",
+                    "metadata_wait_secs",
+                    "health_interval_secs",
+                    "health_failures",
+                    "health_fast_failover",
+                    "require_witness",
+                    "adopt_copy");
 
-    @Option(names = "--role", paramLabel = "ROLE", defaultValue = "single", description = "single (one node) or coordinator; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            defaultValue = "single",
+            description = "single (one node) or coordinator; default ${DEFAULT-VALUE}")
     @Env("LYNSE_ROLE")
     private String role = "single";
 
-    @Option(names = "--host", paramLabel = "HOST", defaultValue = "127.0.0.1", description = "address to listen on; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            defaultValue = "127.0.0.1",
+            description = "address to listen on; default ${DEFAULT-VALUE}")
     @Env("LYNSE_HOST")
     private String host = "127.0.0.1";
 
-    @Option(names = "--port", paramLabel = "PORT", defaultValue = "7637", description = "HTTP port; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            defaultValue = "7637",
+            description = "HTTP port; default ${DEFAULT-VALUE}")
     @Env({"LYNSE_PORT", "PORT"})
     private int port = 7637;
 
-    @Option(names = {"--data-dir", "--root"}, paramLabel = "DIR", defaultValue = ".", description = "data directory; default ${DEFAULT-VALUE}")
+    @Option(
+            names = {"--data-dir", "--root"},
+            paramLabel = "DIR",
+            defaultValue = ".",
+            description = "data directory; default ${DEFAULT-VALUE}")
     @Env({"LYNSE_DATA_DIR", "LYNSE_ROOT"})
     private Path dataDir = Path.of(".");
 
-    @Option(names = "--api-key", paramLabel = "KEY", description = "key that clients must send; none by default")
+    @Option(
+            names = "--api-key",
+            paramLabel = "KEY",
+            description = "key that clients must send; none by default")
     @Env("LYNSE_API_KEY")
     private @Nullable String apiKey;
 
-    @Option(names = "--accepted-api-keys", paramLabel = "KEY", split = ",", description = "additional keys that callers may send, for key rotation")
+    @Option(
+            names = "--accepted-api-keys",
+            paramLabel = "KEY",
+            split = ",",
+            description = "additional keys that callers may send, for key rotation")
     @Env("LYNSE_ACCEPTED_API_KEYS")
     private List<String> acceptedApiKeys = List.of();
 
-    @Option(names = "--tls-certificate", paramLabel = "FILE", description = "PEM certificate of this process; if set, HTTP and gRPC accept only TLS")
+    @Option(
+            names = "--tls-certificate",
+            paramLabel = "FILE",
+            description = "PEM certificate of this process; if set, HTTP and gRPC accept only TLS")
     @Env("LYNSE_TLS_CERTIFICATE")
     private @Nullable Path tlsCertificate;
 
-    @Option(names = "--tls-private-key", paramLabel = "FILE", description = "PEM private key of that certificate")
+    @Option(
+            names = "--tls-private-key",
+            paramLabel = "FILE",
+            description = "PEM private key of that certificate")
     @Env("LYNSE_TLS_PRIVATE_KEY")
     private @Nullable Path tlsPrivateKey;
 
-    @Option(names = "--tls-authority", paramLabel = "FILE", description = "PEM CA certificate used to verify other nodes; default: the JVM trust store")
+    @Option(
+            names = "--tls-authority",
+            paramLabel = "FILE",
+            description =
+                    "PEM CA certificate used to verify other nodes; default: the JVM trust store")
     @Env("LYNSE_TLS_AUTHORITY")
     private @Nullable Path tlsAuthority;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "settings file: JSON if the name ends in .json, otherwise INI")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "settings file: JSON if the name ends in .json, otherwise INI")
     private @Nullable Path config;
 
-    @Option(names = "--workers", paramLabel = "N", description = "accepted for compatibility: requests run on virtual threads")
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            description = "accepted for compatibility: requests run on virtual threads")
     @Env("LYNSE_SERVER_WORKERS")
     private @Nullable Integer workers;
 
-    @Option(names = "--keep-alive-secs", paramLabel = "SECS", defaultValue = "75", description = "how long an idle connection stays open; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--keep-alive-secs",
+            paramLabel = "SECS",
+            defaultValue = "75",
+            description = "how long an idle connection stays open; default ${DEFAULT-VALUE}")
     @Env("LYNSE_KEEP_ALIVE_SECS")
     private int keepAliveSecs = 75;
 
-    @Option(names = "--request-timeout-secs", paramLabel = "SECS", defaultValue = "300", description = "maximum duration of a request; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--request-timeout-secs",
+            paramLabel = "SECS",
+            defaultValue = "300",
+            description = "maximum duration of a request; default ${DEFAULT-VALUE}")
     @Env("LYNSE_CLIENT_REQUEST_TIMEOUT_SECS")
     private double requestTimeoutSecs = 300;
 
-    @Option(names = "--json-limit-mb", paramLabel = "MB", defaultValue = "256", description = "maximum size of a JSON body; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--json-limit-mb",
+            paramLabel = "MB",
+            defaultValue = "256",
+            description = "maximum size of a JSON body; default ${DEFAULT-VALUE}")
     @Env("LYNSE_JSON_LIMIT_MB")
     private int jsonLimitMb = 256;
 
-    @Option(names = "--payload-limit-mb", paramLabel = "MB", defaultValue = "512", description = "maximum size of a binary body; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--payload-limit-mb",
+            paramLabel = "MB",
+            defaultValue = "512",
+            description = "maximum size of a binary body; default ${DEFAULT-VALUE}")
     @Env("LYNSE_PAYLOAD_LIMIT_MB")
     private int payloadLimitMb = 512;
 
-    @Option(names = "--slow-query-warn-ms", paramLabel = "MS", defaultValue = "1000", description = "log searches that take longer than this, 0: disabled; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--slow-query-warn-ms",
+            paramLabel = "MS",
+            defaultValue = "1000",
+            description =
+                    "log searches that take longer than this, 0: disabled; default"
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_SLOW_QUERY_WARN_MS")
     private int slowQueryWarnMs = 1000;
 
-    @Option(names = "--max-top-k", paramLabel = "N", defaultValue = "10000", description = "maximum k of a search, 0: unlimited; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--max-top-k",
+            paramLabel = "N",
+            defaultValue = "10000",
+            description = "maximum k of a search, 0: unlimited; default ${DEFAULT-VALUE}")
     @Env("LYNSE_MAX_TOP_K")
     private int maxTopK = 10_000;
 
-    @Option(names = "--max-batch-vectors", paramLabel = "N", defaultValue = "100000", description = "vectors or ids per request, 0: unlimited; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--max-batch-vectors",
+            paramLabel = "N",
+            defaultValue = "100000",
+            description = "vectors or ids per request, 0: unlimited; default ${DEFAULT-VALUE}")
     @Env("LYNSE_MAX_BATCH_VECTORS")
     private int maxBatchVectors = 100_000;
 
-    @Option(names = "--max-collection-vectors", paramLabel = "N", defaultValue = "10000000", description = "vectors per collection, 0: unlimited; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--max-collection-vectors",
+            paramLabel = "N",
+            defaultValue = "10000000",
+            description = "vectors per collection, 0: unlimited; default ${DEFAULT-VALUE}")
     @Env("LYNSE_MAX_COLLECTION_VECTORS")
     private long maxCollectionVectors = 10_000_000;
 
-    @Option(names = "--max-collection-vector-bytes", paramLabel = "BYTES", defaultValue = "1099511627776",
+    @Option(
+            names = "--max-collection-vector-bytes",
+            paramLabel = "BYTES",
+            defaultValue = "1099511627776",
             description = "vector bytes per collection, 0: unlimited; default ${DEFAULT-VALUE}")
     @Env("LYNSE_MAX_COLLECTION_VECTOR_BYTES")
     private long maxCollectionVectorBytes = 1L << 40;
 
-    @Option(names = "--audit-log", negatable = true, defaultValue = "true", fallbackValue = "true", description = "log requests that change databases and collections; on by default")
+    @Option(
+            names = "--audit-log",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "log requests that change databases and collections; on by default")
     @Env("LYNSE_AUDIT_LOG")
     private boolean auditLog = true;
 
@@ -110,20 +213,35 @@ public final class ServeOptions {
     @Env("LYNSE_DISABLE_INTERNAL_RPC")
     private boolean disableInternalRpc;
 
-    @Option(names = "--log-level", paramLabel = "LEVEL", defaultValue = "info", description = "error, warn, info, debug or trace; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--log-level",
+            paramLabel = "LEVEL",
+            defaultValue = "info",
+            description = "error, warn, info, debug or trace; default ${DEFAULT-VALUE}")
     @Env("LYNSE_LOG_LEVEL")
     private String logLevel = "info";
 
-    @Option(names = "--log-format", paramLabel = "FORMAT", defaultValue = "auto",
-            description = "json, text or auto (text on a terminal, otherwise json); default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--log-format",
+            paramLabel = "FORMAT",
+            defaultValue = "auto",
+            description =
+                    "json, text or auto (text on a terminal, otherwise json); default"
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_LOG_FORMAT")
     private String logFormat = "auto";
 
-    @Option(names = {"-V", "--version"}, versionHelp = true, description = "print the version")
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "print the version")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean version;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this text")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this text")
     private boolean help;
 
     public String host() {
@@ -169,10 +287,16 @@ public final class ServeOptions {
      * @throws SettingsException if a flag has an invalid value
      */
     void check() {
-        if (!role.equals("single") && !role.equals("coordinator")) throw new SettingsException("--role must be single or coordinator: " + role);
-        if (port < 0 || port > 65_535) throw new SettingsException("--port must be 0 to 65535: " + port);
-        if (!Set.of("error", "warn", "info", "debug", "trace").contains(logLevel.toLowerCase(java.util.Locale.ROOT))) {
-            throw new SettingsException("--log-level must be error, warn, info, debug or trace: " + logLevel);
+        if (!role.equals("single") && !role.equals("coordinator")) {
+            throw new SettingsException("--role must be single or coordinator: " + role);
+        }
+        if (port < 0 || port > 65_535) {
+            throw new SettingsException("--port must be 0 to 65535: " + port);
+        }
+        if (!Set.of("error", "warn", "info", "debug", "trace")
+                .contains(logLevel.toLowerCase(java.util.Locale.ROOT))) {
+            throw new SettingsException(
+                    "--log-level must be error, warn, info, debug or trace: " + logLevel);
         }
         logFormat();
         atLeast(1, "--keep-alive-secs", keepAliveSecs);
@@ -183,7 +307,10 @@ public final class ServeOptions {
         atLeast(0, "--max-batch-vectors", maxBatchVectors);
         atLeast(0, "--max-collection-vectors", maxCollectionVectors);
         atLeast(0, "--max-collection-vector-bytes", maxCollectionVectorBytes);
-        if (!(requestTimeoutSecs > 0)) throw new SettingsException("--request-timeout-secs must be above 0: " + requestTimeoutSecs);
+        if (!(requestTimeoutSecs > 0)) {
+            throw new SettingsException(
+                    "--request-timeout-secs must be above 0: " + requestTimeoutSecs);
+        }
         tls();
     }
 
@@ -192,7 +319,9 @@ public final class ServeOptions {
     }
 
     private static void atLeast(long minimum, String flag, long value) {
-        if (value < minimum) throw new SettingsException(flag + " must be at least " + minimum + ": " + value);
+        if (value < minimum) {
+            throw new SettingsException(flag + " must be at least " + minimum + ": " + value);
+        }
     }
 
     /** Returns these settings as Spring properties. */
@@ -201,10 +330,13 @@ public final class ServeOptions {
         properties.put("server.address", host);
         properties.put("server.port", port);
         properties.put("server.tomcat.keep-alive-timeout", keepAliveSecs + "s");
-        properties.putAll(logFormat().springProperties(logLevel.toLowerCase(java.util.Locale.ROOT)));
+        properties.putAll(
+                logFormat().springProperties(logLevel.toLowerCase(java.util.Locale.ROOT)));
         properties.put("lynse.data-dir", dataDir.toString());
         if (apiKey != null && !apiKey.isEmpty()) properties.put("lynse.http.api-key", apiKey);
-        if (!acceptedApiKeys.isEmpty()) properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);
+        if (!acceptedApiKeys.isEmpty()) {
+            properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);
+        }
         if (tlsCertificate != null) properties.put("server.ssl.bundle", Tls.BUNDLE);
         putFile(properties, "lynse.tls.certificate", tlsCertificate);
         putFile(properties, "lynse.tls.private-key", tlsPrivateKey);
@@ -226,7 +358,8 @@ public final class ServeOptions {
     }
 
     /**
-     * Returns a Spring Boot application with these settings, which override any that Spring Boot would take from the environment.
+     * Returns a Spring Boot application with these settings, which override any that Spring Boot
+     * would take from the environment.
      *
      * @param serviceProperties the properties of the service's own options
      */

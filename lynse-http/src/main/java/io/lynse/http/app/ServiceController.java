@@ -2,12 +2,15 @@ package io.lynse.http.app;
 
 import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.codec.JsonOut;
+
 import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.GetMapping;
+
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
 
 /** Serves the paths that need no API key: service identity, liveness and readiness. */
 @Controller
@@ -35,7 +38,8 @@ final class ServiceController {
         send(response, readiness.ready() ? 200 : 503, readiness.body());
     }
 
-    private static void send(HttpServletResponse response, int status, Map<String, Object> body) throws IOException {
+    private static void send(HttpServletResponse response, int status, Map<String, Object> body)
+            throws IOException {
         JsonOut json = new JsonOut(128).object(new TreeMap<>(body));
         response.setStatus(status);
         response.setContentType("application/json");

@@ -6,13 +6,19 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Supplies the responses for the paths that need no API key. A shard node returns plain objects, and a coordinator wraps them in an envelope. */
+/**
+ * Supplies the responses for the paths that need no API key. A shard node returns plain objects,
+ * and a coordinator wraps them in an envelope.
+ */
 public interface ServiceInfo {
 
     /** Returns the body of {@code GET /}. */
     Map<String, Object> root();
 
-    /** Returns the body of {@code GET /healthz} and {@code GET /health}, which show only that the process is alive. */
+    /**
+     * Returns the body of {@code GET /healthz} and {@code GET /health}, which show only that the
+     * process is alive.
+     */
     Map<String, Object> health();
 
     /** Returns the response to {@code GET /readyz}. */
@@ -38,9 +44,11 @@ public interface ServiceInfo {
      * Returns the responses of a shard node that can report problems.
      *
      * @param ready whether this node can serve its own data; must not contact a peer
-     * @param problems additional entries for the readiness body; if empty, the body is the same as LynseDB's
+     * @param problems additional entries for the readiness body; if empty, the body is the same as
+     *     LynseDB's
      */
-    static ServiceInfo node(Path dataDir, BooleanSupplier ready, Supplier<Map<String, Object>> problems) {
+    static ServiceInfo node(
+            Path dataDir, BooleanSupplier ready, Supplier<Map<String, Object>> problems) {
         String root = dataDir.toAbsolutePath().normalize().toString();
         return new ServiceInfo() {
             @Override
@@ -84,7 +92,8 @@ public interface ServiceInfo {
             @Override
             public Readiness readiness() {
                 boolean isReady = ready.getAsBoolean();
-                return new Readiness(isReady, wrapped(Map.of("status", isReady ? "ready" : "not_ready")));
+                return new Readiness(
+                        isReady, wrapped(Map.of("status", isReady ? "ready" : "not_ready")));
             }
         };
     }

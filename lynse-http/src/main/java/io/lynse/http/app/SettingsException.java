@@ -1,6 +1,8 @@
 package io.lynse.http.app;
 
-/** Thrown for an invalid setting. The message says where the setting came from and what is expected. */
+/**
+ * Thrown for an invalid setting. The message says where the setting came from and what is expected.
+ */
 public final class SettingsException extends RuntimeException {
 
     private final String message;

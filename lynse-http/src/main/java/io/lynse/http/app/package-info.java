@@ -1,4 +1,6 @@
-/** Startup of the HTTP API: flags, settings, and the Spring configuration that both services import. */
+/**
+ * Startup of the HTTP API: flags, settings, and the Spring configuration that both services import.
+ */
 @NullMarked
 package io.lynse.http.app;
 

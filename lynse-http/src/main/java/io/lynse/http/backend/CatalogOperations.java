@@ -5,11 +5,16 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists, describes and drops databases and collections. See {@link Backend} for the common contract. */
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Creates, lists, describes and drops databases and collections. See {@link Backend} for the common
+ * contract.
+ */
 public interface CatalogOperations {
 
     /** Returns the database names, sorted. */
@@ -33,11 +38,14 @@ public interface CatalogOperations {
     boolean collectionExists(CollectionName name);
 
     /**
-     * Opens a collection, or creates it if it does not exist. An existing collection keeps its dimension and description.
+     * Opens a collection, or creates it if it does not exist. An existing collection keeps its
+     * dimension and description.
      *
-     * @throws LynseException NotFound if the database does not exist; InvalidArgument if the element type differs from the stored one
+     * @throws LynseException NotFound if the database does not exist; InvalidArgument if the
+     *     element type differs from the stored one
      */
-    CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline);
+    CollectionInfo openCollection(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline);
 
     /**
      * Returns the collection with this name.
@@ -55,14 +63,24 @@ public interface CatalogOperations {
 
     void updateDescription(CollectionName name, String description, Deadline deadline);
 
-    /** Returns the {@code integer_id_routing} value that clients expect: {@code "internal"}, {@code "external"} or null. A single node returns {@link IntegerRouting#ABSENT}, because its configuration must not contain the key. */
+    /**
+     * Returns the {@code integer_id_routing} value that clients expect: {@code "internal"}, {@code
+     * "external"} or null. A single node returns {@link IntegerRouting#ABSENT}, because its
+     * configuration must not contain the key.
+     */
     IntegerRouting integerRouting(CollectionName name, Deadline deadline);
 
-    /** The value of {@code integer_id_routing} in a collection's configuration, or the absence of that key. */
+    /**
+     * The value of {@code integer_id_routing} in a collection's configuration, or the absence of
+     * that key.
+     */
     record IntegerRouting(boolean present, @Nullable String value) {
         public static final IntegerRouting ABSENT = new IntegerRouting(false, null);
     }
 
-    /** Returns the service-specific keys of a collection's configuration, such as a cluster's routing table. */
+    /**
+     * Returns the service-specific keys of a collection's configuration, such as a cluster's
+     * routing table.
+     */
     Map<String, Object> extraConfig(CollectionName name);
 }

@@ -4,10 +4,14 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
-/** Manages the index and the storage of a collection. See {@link Backend} for the common contract. */
+import java.util.List;
+
+/**
+ * Manages the index and the storage of a collection. See {@link Backend} for the common contract.
+ */
 public interface MaintenanceOperations {
 
     /**
@@ -16,17 +20,32 @@ public interface MaintenanceOperations {
      * @param mode the index mode, or null to remove the index
      * @param parameters the build parameters for the mode
      */
-    void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline);
+    void setIndex(
+            CollectionName name,
+            @Nullable IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline);
 
     /** Permanently removes the rows that have a tombstone, and returns their number. */
     long compact(CollectionName name, Deadline deadline);
 
-    /** The kind of durability call. Every acknowledged write is already durable, so these calls only move rows into segments. */
-    enum Durability { COMMIT, FLUSH, CHECKPOINT, CLOSE }
+    /**
+     * The kind of durability call. Every acknowledged write is already durable, so these calls only
+     * move rows into segments.
+     */
+    enum Durability {
+        COMMIT,
+        FLUSH,
+        CHECKPOINT,
+        CLOSE
+    }
 
     void persist(CollectionName name, Durability durability, Deadline deadline);
 
-    /** Returns the collection's directory. On a cluster the path is null, and each group reports its own. */
+    /**
+     * Returns the collection's directory. On a cluster the path is null, and each group reports its
+     * own.
+     */
     StoragePath storagePath(CollectionName name, Deadline deadline);
 
     record StoragePath(@Nullable String path, List<GroupPath> groups) {}

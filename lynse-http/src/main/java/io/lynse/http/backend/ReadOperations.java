@@ -16,11 +16,19 @@ public interface ReadOperations {
     /**
      * Reads stored rows, including rows with a tombstone.
      *
-     * @param memory the memory that holds the result, which must not be read after that memory is freed
-     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id is missing
+     * @param memory the memory that holds the result, which must not be read after that memory is
+     *     freed
+     * @throws LynseException InvalidArgument {@code external id X does not exist} if a requested id
+     *     is missing
      */
     Rows read(
-            CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline);
+            CollectionName name,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline);
 
     /** Returns whether a row has this id, even if it has a tombstone. */
     boolean hasRow(CollectionName name, Ids id, ReadContext reading, Deadline deadline);
@@ -30,5 +38,6 @@ public interface ReadOperations {
      *
      * @param withFieldNames whether to collect the names of all fields, which reads every row
      */
-    CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline);
+    CollectionStats stats(
+            CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline);
 }

@@ -7,6 +7,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+
 import java.util.List;
 
 /** Runs vector searches. See {@link Backend} for the common contract. */
@@ -17,7 +18,12 @@ public interface SearchOperations {
      *
      * @param memory accounts for the result
      */
-    SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline);
+    SearchResult search(
+            CollectionName name,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline);
 
     /**
      * Runs a batch of queries on the node.
@@ -25,12 +31,19 @@ public interface SearchOperations {
      * @param queries float32 vectors, one per query
      * @param memory charged for the response
      */
-    BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline);
+    BatchSearchResult batchSearch(
+            CollectionName name,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline);
 
     /**
      * The result of one query.
      *
-     * @param holdsTextIds whether the collection ever stored a string id, which binary responses cannot represent
+     * @param holdsTextIds whether the collection ever stored a string id, which binary responses
+     *     cannot represent
      */
     record SearchResult(Hits hits, boolean holdsTextIds) {}
 

@@ -7,6 +7,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+
 import org.jspecify.annotations.Nullable;
 
 /** Adds, replaces, deletes and restores rows. See {@link Backend} for the common contract. */
@@ -15,17 +16,30 @@ public interface WriteOperations {
     /**
      * Writes a batch.
      *
-     * @param key the idempotency key, or null. A retry with the same key is not executed again and gets the original result, including generated ids.
-     * @param memory the memory that holds the batch; an implementation must retain it if it needs the batch after this call
+     * @param key the idempotency key, or null. A retry with the same key is not executed again and
+     *     gets the original result, including generated ids.
+     * @param memory the memory that holds the batch; an implementation must retain it if it needs
+     *     the batch after this call
      * @return the ids of the rows, in row order
-     * @throws LynseException InvalidArgument if the whole batch is rejected; PartialWrite if only some groups accepted their part; KeyReused if the key was used for another request
+     * @throws LynseException InvalidArgument if the whole batch is rejected; PartialWrite if only
+     *     some groups accepted their part; KeyReused if the key was used for another request
      */
-    Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline);
+    Ids write(
+            CollectionName name,
+            RowBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline);
 
     /**
      * Sets or removes tombstones. Unknown ids are ignored.
      *
      * @param key the idempotency key, as for {@link #write}
      */
-    void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline);
+    void setDeleted(
+            CollectionName name,
+            Ids ids,
+            boolean deleted,
+            @Nullable IdempotencyKey key,
+            Deadline deadline);
 }

@@ -1,23 +1,28 @@
 package io.lynse.http.codec;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
 
 /** Writes little-endian numbers and blocks of bytes. */
 public final class BinaryOut extends ResponseBuffer {
 
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle FLOAT = MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle FLOAT =
+            MethodHandles.byteArrayViewVarHandle(float[].class, ByteOrder.LITTLE_ENDIAN);
 
     /**
      * Creates a writer.
      *
      * @param expected the estimated size in bytes
-     * @param out the stream to which a large response is flushed while it is written, or null to keep all bytes
+     * @param out the stream to which a large response is flushed while it is written, or null to
+     *     keep all bytes
      */
     public BinaryOut(int expected, @Nullable OutputStream out) {
         super(expected, out);

@@ -2,11 +2,16 @@ package io.lynse.http.codec;
 
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.FieldWriter;
-import java.math.BigInteger;
+
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/** Streams JSON objects into LDBF1. Integers beyond 64 bits become floats, as in LynseDB. Floats must be finite. */
+import java.math.BigInteger;
+
+/**
+ * Streams JSON objects into LDBF1. Integers beyond 64 bits become floats, as in LynseDB. Floats
+ * must be finite.
+ */
 final class FieldJson {
 
     /** The maximum nesting depth of LDBF1. */
@@ -37,7 +42,9 @@ final class FieldJson {
     private static int elements(JsonParser json, FieldWriter out, int depth) {
         if (depth > DEPTH_MAX) throw new FieldFormatException("nested deeper than " + DEPTH_MAX);
         int elements = 0;
-        for (JsonToken token; (token = json.nextToken()) != JsonToken.END_ARRAY; elements++) value(json, token, out, depth);
+        for (JsonToken token; (token = json.nextToken()) != JsonToken.END_ARRAY; elements++) {
+            value(json, token, out, depth);
+        }
         return elements;
     }
 
@@ -68,7 +75,10 @@ final class FieldJson {
         }
         BigInteger value = json.getBigIntegerValue();
         boolean fits = value.signum() < 0 ? value.bitLength() < 64 : value.bitLength() <= 64;
-        if (fits) out.integer(value);
-        else out.number(value.doubleValue());
+        if (fits) {
+            out.integer(value);
+        } else {
+            out.number(value.doubleValue());
+        }
     }
 }

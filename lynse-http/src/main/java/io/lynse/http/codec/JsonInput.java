@@ -1,19 +1,29 @@
 package io.lynse.http.codec;
 
 import io.lynse.memory.RequestMemory;
+
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Presents a request body as the {@link DataInput} of Jackson's parser. The body is read through a sliding window, so a large body is never held in full.
- * <p>Jackson's DataInput parser does not read beyond a {@code [}. {@link FloatReader} can therefore parse an array of numbers directly from the window. It stops before the {@code ]}, and Jackson continues as if the array were empty.
- * <p>The window is followed by {@link #SLACK} zero bytes. Zero is neither a digit nor whitespace, so scanning loops need no bounds check.
+ * Presents a request body as the {@link DataInput} of Jackson's parser. The body is read through a
+ * sliding window, so a large body is never held in full.
+ *
+ * <p>Jackson's DataInput parser does not read beyond a {@code [}. {@link FloatReader} can therefore
+ * parse an array of numbers directly from the window. It stops before the {@code ]}, and Jackson
+ * continues as if the array were empty.
+ *
+ * <p>The window is followed by {@link #SLACK} zero bytes. Zero is neither a digit nor whitespace,
+ * so scanning loops need no bounds check.
  */
 final class JsonInput implements DataInput {
 
-    /** The maximum length of a number in characters. Before a number is read, the window holds this many bytes, unless the body ends first. */
+    /**
+     * The maximum length of a number in characters. Before a number is read, the window holds this
+     * many bytes, unless the body ends first.
+     */
     static final int NUMBER_LENGTH_MAX = 1024;
 
     static final int SLACK = 8;
@@ -24,7 +34,10 @@ final class JsonInput implements DataInput {
     int position;
     int end;
 
-    /** The heap bytes per body byte that the parser needs while it builds a string: its char buffer, and the resulting String. */
+    /**
+     * The heap bytes per body byte that the parser needs while it builds a string: its char buffer,
+     * and the resulting String.
+     */
     private static final int TEXT_FACTOR = 4;
 
     /** Windows up to this size are not charged to the budget, because their total is negligible. */
@@ -55,7 +68,10 @@ final class JsonInput implements DataInput {
         this.bytes = new byte[(int) window + SLACK];
     }
 
-    /** Ensures that the next number and its leading whitespace are in the window, starting at {@link #position}. */
+    /**
+     * Ensures that the next number and its leading whitespace are in the window, starting at {@link
+     * #position}.
+     */
     void ensureNumberBuffered() {
         while (position > fillThreshold) fill();
     }
@@ -63,7 +79,10 @@ final class JsonInput implements DataInput {
     /** Returned by {@link #peek} at the end of the body. */
     static final int END = Integer.MIN_VALUE;
 
-    /** Skips whitespace and returns the next byte without consuming it, or {@link #END} at the end of the body. */
+    /**
+     * Skips whitespace and returns the next byte without consuming it, or {@link #END} at the end
+     * of the body.
+     */
     int peek() {
         while (true) {
             int at = position;
@@ -75,12 +94,18 @@ final class JsonInput implements DataInput {
         }
     }
 
-    /** Returns whether the window ends at this index while the body continues, so that a number ending here may be incomplete. */
+    /**
+     * Returns whether the window ends at this index while the body continues, so that a number
+     * ending here may be incomplete.
+     */
     boolean isTruncatedAt(int at) {
         return at >= end && !exhausted;
     }
 
-    /** Starts to charge the bytes that are read to the budget, until {@link #endText}. The parser buffers them as a string. */
+    /**
+     * Starts to charge the bytes that are read to the budget, until {@link #endText}. The parser
+     * buffers them as a string.
+     */
     void beginText() {
         inText = true;
     }

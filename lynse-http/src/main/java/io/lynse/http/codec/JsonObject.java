@@ -5,15 +5,20 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.Names;
 import io.lynse.model.RowId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** A fully parsed JSON body, for routes where parsing cost does not matter. The getters reject invalid values with LynseDB's messages. */
+/**
+ * A fully parsed JSON body, for routes where parsing cost does not matter. The getters reject
+ * invalid values with LynseDB's messages.
+ */
 public final class JsonObject {
 
     private final Map<String, @Nullable Object> values;
@@ -50,10 +55,20 @@ public final class JsonObject {
         required(field);
     }
 
-    /** Rejects the body if it has any other field, so that a misspelled field is not silently ignored. */
+    /**
+     * Rejects the body if it has any other field, so that a misspelled field is not silently
+     * ignored.
+     */
     public void allowOnly(String... fields) {
         for (String given : values.keySet()) {
-            if (!List.of(fields).contains(given)) throw rejection("unknown field `" + given + "`, expected one of `" + String.join("`, `", fields) + "`");
+            if (!List.of(fields).contains(given)) {
+                throw rejection(
+                        "unknown field `"
+                                + given
+                                + "`, expected one of `"
+                                + String.join("`, `", fields)
+                                + "`");
+            }
         }
     }
 
@@ -74,13 +89,15 @@ public final class JsonObject {
 
     /** Returns a boolean, or the default if the field is null or absent. */
     public boolean flag(String field, boolean defaultValue) {
-        Boolean given = optional(field, "a boolean", value -> value instanceof Boolean flag ? flag : null);
+        Boolean given =
+                optional(field, "a boolean", value -> value instanceof Boolean flag ? flag : null);
         return given == null ? defaultValue : given;
     }
 
     /** Returns a non-negative integer, or the default if the field is null or absent. */
     public int nonNegativeInt(String field, int defaultValue) {
-        Long given = optional(field, "usize", value -> value instanceof Long number ? number : null);
+        Long given =
+                optional(field, "usize", value -> value instanceof Long number ? number : null);
         if (given == null) return defaultValue;
         if (given < 0) throw rejection("invalid value: integer `" + given + "`, expected usize");
         return (int) Math.min(given, Integer.MAX_VALUE);
@@ -94,7 +111,9 @@ public final class JsonObject {
 
     public double real(String field) {
         Object value = required(field);
-        if (value instanceof Number number && Double.isFinite(number.doubleValue())) return number.doubleValue();
+        if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+            return number.doubleValue();
+        }
         throw wrongType(field, value, "f32");
     }
 
@@ -104,7 +123,9 @@ public final class JsonObject {
         if (!(value instanceof List<?> list)) throw wrongType(field, value, "a sequence");
         var texts = new ArrayList<String>(list.size());
         for (Object element : list) {
-            if (!(element instanceof String text)) throw wrongType(field + "[" + texts.size() + "]", element, "a string");
+            if (!(element instanceof String text)) {
+                throw wrongType(field + "[" + texts.size() + "]", element, "a string");
+            }
             texts.add(text);
         }
         return texts;
@@ -123,7 +144,13 @@ public final class JsonObject {
 
     @SuppressWarnings("unchecked") // the keys of a JSON object are strings
     public @Nullable Map<String, @Nullable Object> objectOrNull(String field) {
-        return optional(field, "a map", value -> value instanceof Map<?, ?> object ? (Map<String, @Nullable Object>) object : null);
+        return optional(
+                field,
+                "a map",
+                value ->
+                        value instanceof Map<?, ?> object
+                                ? (Map<String, @Nullable Object>) object
+                                : null);
     }
 
     private Ids idsOf(String field, @Nullable Object value) {
@@ -131,7 +158,13 @@ public final class JsonObject {
         var ids = new ArrayList<RowId>(list.size());
         for (Object element : list) {
             RowId id = id(element);
-            if (id == null) throw rejection(field + "[" + ids.size() + "]: data did not match any variant of untagged enum ExternalId");
+            if (id == null) {
+                throw rejection(
+                        field
+                                + "["
+                                + ids.size()
+                                + "]: data did not match any variant of untagged enum ExternalId");
+            }
             ids.add(id);
         }
         return Ids.of(ids);
@@ -150,7 +183,8 @@ public final class JsonObject {
         };
     }
 
-    private <T> @Nullable T optional(String field, String expected, Function<Object, @Nullable T> convert) {
+    private <T> @Nullable T optional(
+            String field, String expected, Function<Object, @Nullable T> convert) {
         Object value = values.get(field);
         if (value == null) return null;
         T typed = convert.apply(value);
@@ -164,15 +198,16 @@ public final class JsonObject {
     }
 
     private PlainTextRejection wrongType(String field, @Nullable Object value, String expected) {
-        String actual = switch (value) {
-            case null -> "null";
-            case String text -> "string \"" + text + "\"";
-            case Boolean flag -> "boolean `" + flag + "`";
-            case Long number -> "integer `" + number + "`";
-            case Number number -> "floating point `" + number + "`";
-            case List<?> _, float[] _ -> "sequence";
-            default -> "map";
-        };
+        String actual =
+                switch (value) {
+                    case null -> "null";
+                    case String text -> "string \"" + text + "\"";
+                    case Boolean flag -> "boolean `" + flag + "`";
+                    case Long number -> "integer `" + number + "`";
+                    case Number number -> "floating point `" + number + "`";
+                    case List<?> _, float[] _ -> "sequence";
+                    default -> "map";
+                };
         return rejection(field + ": invalid type: " + actual + ", expected " + expected);
     }
 

@@ -5,15 +5,20 @@ import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** Writes JSON. A float is printed with the fewest digits that parse back to the same float32, and a non-finite number as null. Object keys keep their iteration order. */
+/**
+ * Writes JSON. A float is printed with the fewest digits that parse back to the same float32, and a
+ * non-finite number as null. Object keys keep their iteration order.
+ */
 public final class JsonOut extends ResponseBuffer {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +84,10 @@ public final class JsonOut extends ResponseBuffer {
         return this;
     }
 
-    /** Writes a character that needs escaping or UTF-8 encoding, and returns the number of additional chars consumed. */
+    /**
+     * Writes a character that needs escaping or UTF-8 encoding, and returns the number of
+     * additional chars consumed.
+     */
     private int writeSpecialChar(String text, int at, char c) {
         ensureCapacity(6);
         if (c < 0x80) {
@@ -120,8 +128,11 @@ public final class JsonOut extends ResponseBuffer {
         boolean ints = ids.allInts();
         for (int row = 0; row < ids.size(); row++) {
             if (row > 0) raw(",");
-            if (ints) number(ids.intAt(row));
-            else id(ids.get(row));
+            if (ints) {
+                number(ids.intAt(row));
+            } else {
+                id(ids.get(row));
+            }
         }
         return raw("]");
     }
@@ -153,14 +164,20 @@ public final class JsonOut extends ResponseBuffer {
         raw("]");
     }
 
-    /** Writes the fields of {@code rows} rows as a list of objects. Absent fields are written as an empty object. */
+    /**
+     * Writes the fields of {@code rows} rows as a list of objects. Absent fields are written as an
+     * empty object.
+     */
     public JsonOut fields(FieldBlock fields, int rows) {
         raw("[");
         for (int row = 0; row < rows; row++) {
             if (row > 0) raw(",");
             Fields rowFields = fields.get(row);
-            if (rowFields == null) raw("{}");
-            else object(rowFields.toMap());
+            if (rowFields == null) {
+                raw("{}");
+            } else {
+                object(rowFields.toMap());
+            }
         }
         return raw("]");
     }
@@ -197,7 +214,9 @@ public final class JsonOut extends ResponseBuffer {
             }
             case Map<?, ?> object -> object(object);
             case Collection<?> values -> list(values);
-            default -> throw new IllegalArgumentException("unsupported JSON value type: " + value.getClass());
+            default ->
+                    throw new IllegalArgumentException(
+                            "unsupported JSON value type: " + value.getClass());
         };
     }
 

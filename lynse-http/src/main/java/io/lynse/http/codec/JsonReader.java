@@ -9,6 +9,16 @@ import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.FieldWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+
 import java.io.DataInput;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -18,16 +28,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactory;
 
 /**
- * A streaming reader for one JSON object. Malformed input or a value of the wrong type causes a {@link PlainTextRejection} with LynseDB's message and the position in the body.
+ * A streaming reader for one JSON object. Malformed input or a value of the wrong type causes a
+ * {@link PlainTextRejection} with LynseDB's message and the position in the body.
  *
  * <pre>{@code
  * for (String key; (key = json.nextKey()) != null; ) {
@@ -40,9 +44,11 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class JsonReader {
 
-    private static final JsonFactory FACTORY = JsonFactory.builder().enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER).build();
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER).build();
 
-    private static final int VALUE_BYTES = 64; // the approximate heap size of a list element, including its slot
+    // The approximate heap size of a list element, including its slot.
+    private static final int VALUE_BYTES = 64;
     private static final int LIST_BYTES = 256; // the approximate heap size of an empty list or map
     private static final int QUOTED_MAX = 200;
 
@@ -57,7 +63,8 @@ public final class JsonReader {
      * Creates a reader.
      *
      * @param bodyBytes the length of the body, or -1 if unknown
-     * @param memory the request's memory, which holds vectors and fields and is charged for heap usage
+     * @param memory the request's memory, which holds vectors and fields and is charged for heap
+     *     usage
      */
     public JsonReader(InputStream body, long bodyBytes, RequestMemory memory) {
         this.in = new JsonInput(body, bodyBytes, memory);
@@ -67,13 +74,18 @@ public final class JsonReader {
         this.bodyBytes = bodyBytes;
     }
 
-    /** Returns the next key of the object, or null after the last one. The caller must read or skip each value. */
+    /**
+     * Returns the next key of the object, or null after the last one. The caller must read or skip
+     * each value.
+     */
     public @Nullable String nextKey() {
         try {
             if (!started) start();
             String name = json.nextName();
             if (name == null) {
-                if (json.currentToken() != JsonToken.END_OBJECT) throw in.rejection("key must be a string");
+                if (json.currentToken() != JsonToken.END_OBJECT) {
+                    throw in.rejection("key must be a string");
+                }
                 if (in.peek() != JsonInput.END) throw in.rejection("trailing characters");
                 return null;
             }
@@ -81,7 +93,8 @@ public final class JsonReader {
             key = name;
             return name;
         } catch (JacksonException malformed) {
-            throw in.rejection(malformed.getOriginalMessage()); // The error is not in the value of the last key.
+            // The error is not in the value of the last key.
+            throw in.rejection(malformed.getOriginalMessage());
         }
     }
 
@@ -117,7 +130,10 @@ public final class JsonReader {
     public int nonNegativeInt(int defaultValue) {
         if (json.currentToken() == JsonToken.VALUE_NULL) return defaultValue;
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) throw wrongType("usize");
-        long value = json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Long.MAX_VALUE : parseToken(json::getLongValue);
+        long value =
+                json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                        ? Long.MAX_VALUE
+                        : parseToken(json::getLongValue);
         if (value < 0) throw in.rejection("invalid value: integer `" + value + "`, expected usize");
         return (int) Math.min(value, Integer.MAX_VALUE);
     }
@@ -132,7 +148,9 @@ public final class JsonReader {
         };
     }
 
-    /** Reads a number. JSON null gives NaN, because the client writes non-finite numbers as null. */
+    /**
+     * Reads a number. JSON null gives NaN, because the client writes non-finite numbers as null.
+     */
     public double real() {
         return switch (json.currentToken()) {
             case VALUE_NULL -> Double.NaN;
@@ -164,7 +182,10 @@ public final class JsonReader {
                 if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
                 long from = in.offset();
                 int length = reader.read("vectors[" + row + "]");
-                rows.add(reader.elements(), length, (int) Math.min(in.offset() - from, Integer.MAX_VALUE));
+                rows.add(
+                        reader.elements(),
+                        length,
+                        (int) Math.min(in.offset() - from, Integer.MAX_VALUE));
                 endOfNumbers();
             }
         } catch (JacksonException malformed) {
@@ -200,7 +221,9 @@ public final class JsonReader {
             var mixed = new ArrayList<RowId>();
             for (int i = 0; i < count; i++) mixed.add(RowId.of(ints[i]));
             memory.countHeap((long) count * VALUE_BYTES);
-            for (; token != JsonToken.END_ARRAY; token = json.nextToken()) mixed.add(id(mixed.size()));
+            for (; token != JsonToken.END_ARRAY; token = json.nextToken()) {
+                mixed.add(id(mixed.size()));
+            }
             return Ids.of(mixed);
         } catch (JacksonException malformed) {
             throw rejection(malformed);
@@ -223,19 +246,29 @@ public final class JsonReader {
     }
 
     static RowId textId(String text) {
-        if (text.isEmpty()) throw new LynseException(new LynseError.InvalidArgument("ids", "Invalid argument: string IDs cannot be empty"));
+        if (text.isEmpty()) {
+            throw new LynseException(
+                    new LynseError.InvalidArgument(
+                            "ids", "Invalid argument: string IDs cannot be empty"));
+        }
         return RowId.of(text);
     }
 
     private long intId(int index) {
-        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) throw in.rejection(key + "[" + index + "]: an integer id must be below 2^63");
+        if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+            throw in.rejection(key + "[" + index + "]: an integer id must be below 2^63");
+        }
         long value = json.getLongValue();
         if (value < 0) throw invalidId(index);
         return value;
     }
 
     private PlainTextRejection invalidId(int index) {
-        return in.rejection(key + "[" + index + "]: data did not match any variant of untagged enum ExternalId");
+        return in.rejection(
+                key
+                        + "["
+                        + index
+                        + "]: data did not match any variant of untagged enum ExternalId");
     }
 
     /** Reads a list with one field object per row. Returns null for JSON null. */
@@ -267,10 +300,15 @@ public final class JsonReader {
      */
     public record FieldRows(int count, FieldBlock block) {}
 
-    /** Reads any value as null, Boolean, Long, BigInteger, Double, String, List or Map. A list under the key {@code vector} is read as float[]. */
+    /**
+     * Reads any value as null, Boolean, Long, BigInteger, Double, String, List or Map. A list under
+     * the key {@code vector} is read as float[].
+     */
     @Nullable Object value() {
         try {
-            if (key.equals("vector") && json.currentToken() == JsonToken.START_ARRAY) return vector();
+            if (key.equals("vector") && json.currentToken() == JsonToken.START_ARRAY) {
+                return vector();
+            }
             return tree(json.currentToken());
         } catch (JacksonException malformed) {
             throw rejection(malformed);
@@ -290,7 +328,9 @@ public final class JsonReader {
             case VALUE_STRING -> retained(requireUnicode(string()));
             case VALUE_NUMBER_INT -> {
                 memory.countHeap(VALUE_BYTES);
-                yield json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? (Object) json.getBigIntegerValue() : (Object) json.getLongValue();
+                yield json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                        ? (Object) json.getBigIntegerValue()
+                        : (Object) json.getLongValue();
             }
             case VALUE_NUMBER_FLOAT -> {
                 memory.countHeap(VALUE_BYTES);
@@ -299,13 +339,17 @@ public final class JsonReader {
             case START_ARRAY -> {
                 memory.countHeap(LIST_BYTES);
                 List<@Nullable Object> values = new ArrayList<>();
-                for (JsonToken next; (next = json.nextToken()) != JsonToken.END_ARRAY; ) values.add(tree(next));
+                for (JsonToken next; (next = json.nextToken()) != JsonToken.END_ARRAY; ) {
+                    values.add(tree(next));
+                }
                 yield values;
             }
             case START_OBJECT -> {
                 memory.countHeap(LIST_BYTES);
                 Map<String, @Nullable Object> values = new LinkedHashMap<>();
-                for (String name; (name = json.nextName()) != null; ) values.put(retained(requireUnicode(name)), tree(json.nextToken()));
+                for (String name; (name = json.nextName()) != null; ) {
+                    values.put(retained(requireUnicode(name)), tree(json.nextToken()));
+                }
                 yield values;
             }
             default -> throw in.rejection("expected value");
@@ -322,15 +366,22 @@ public final class JsonReader {
         }
     }
 
-    /** Rejects a string without a UTF-8 encoding, which would otherwise be stored with a replacement character. */
+    /**
+     * Rejects a string without a UTF-8 encoding, which would otherwise be stored with a replacement
+     * character.
+     */
     private String requireUnicode(String text) {
         if (!RowId.isUnicode(text)) throw unpairedSurrogate(key);
         return text;
     }
 
     private static LynseException unpairedSurrogate(String field) {
-        return new LynseException(LynseError.invalid(
-                field, "Invalid argument: " + field + " must be valid Unicode, but contains an unpaired surrogate"));
+        return new LynseException(
+                LynseError.invalid(
+                        field,
+                        "Invalid argument: "
+                                + field
+                                + " must be valid Unicode, but contains an unpaired surrogate"));
     }
 
     /** Charges a retained string to the memory budget. */
@@ -356,7 +407,8 @@ public final class JsonReader {
         JsonToken token = json.currentToken();
         return switch (token) {
             case VALUE_NULL -> "null";
-            case VALUE_TRUE, VALUE_FALSE -> "boolean `" + token.name().substring(6).toLowerCase(Locale.ROOT) + "`";
+            case VALUE_TRUE, VALUE_FALSE ->
+                    "boolean `" + token.name().substring(6).toLowerCase(Locale.ROOT) + "`";
             case VALUE_STRING -> "string \"" + abridged(parseToken(this::string)) + "\"";
             case VALUE_NUMBER_INT -> "integer `" + parseToken(json::getString) + "`";
             case VALUE_NUMBER_FLOAT -> "floating point `" + parseToken(json::getString) + "`";
@@ -380,7 +432,8 @@ public final class JsonReader {
 
     private PlainTextRejection rejection(JacksonException malformed) {
         String reason = malformed.getOriginalMessage();
-        // Jackson itself detects invalid UTF-8, and unpaired surrogates in names, but does not name the field.
+        // Jackson itself detects invalid UTF-8, and unpaired surrogates in names, but does not name
+        // the field.
         boolean invalidText = reason.contains("surrogate") || reason.contains("UTF-8");
         return in.rejection(invalidText ? key + " must be valid Unicode: " + reason : reason);
     }

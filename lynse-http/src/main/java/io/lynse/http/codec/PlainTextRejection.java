@@ -2,7 +2,10 @@ package io.lynse.http.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** Rejects a request that cannot be parsed, with a plain-text response. It mirrors the errors that LynseDB's web framework produces itself. */
+/**
+ * Rejects a request that cannot be parsed, with a plain-text response. It mirrors the errors that
+ * LynseDB's web framework produces itself.
+ */
 public final class PlainTextRejection extends RuntimeException {
 
     private final int status;
@@ -26,8 +29,10 @@ public final class PlainTextRejection extends RuntimeException {
 
     /** Returns the rejection of a non-JSON content type on a JSON route. */
     public static PlainTextRejection contentType(@Nullable String received) {
-        return new PlainTextRejection(400, "Content type error: expected Content-Type: application/json, got "
-                + (received == null ? "no Content-Type header" : received));
+        return new PlainTextRejection(
+                400,
+                "Content type error: expected Content-Type: application/json, got "
+                        + (received == null ? "no Content-Type header" : received));
     }
 
     public int status() {

@@ -1,14 +1,19 @@
 package io.lynse.http.codec;
 
 import io.lynse.model.CollectionName;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** The query string of a binary route. The servlet container's parser is not used, because it would also parse a form body and thereby consume it. */
+/**
+ * The query string of a binary route. The servlet container's parser is not used, because it would
+ * also parse a form body and thereby consume it.
+ */
 public final class QueryParameters {
 
     private static final int PARAMETERS_MAX = 1_000;
@@ -24,14 +29,20 @@ public final class QueryParameters {
             if (equals < 0) equals = to;
             if (to > from) {
                 String name = decoded("a parameter name", query.substring(from, equals));
-                values.put(name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
-                if (values.size() > PARAMETERS_MAX) throw PlainTextRejection.query("more than " + PARAMETERS_MAX + " parameters");
+                values.put(
+                        name, equals == to ? "" : decoded(name, query.substring(equals + 1, to)));
+                if (values.size() > PARAMETERS_MAX) {
+                    throw PlainTextRejection.query("more than " + PARAMETERS_MAX + " parameters");
+                }
             }
             from = to + 1;
         }
     }
 
-    /** Unlike {@link java.net.URLDecoder}, this method rejects invalid UTF-8 instead of replacing it. */
+    /**
+     * Unlike {@link java.net.URLDecoder}, this method rejects invalid UTF-8 instead of replacing
+     * it.
+     */
     private static String decoded(String field, String text) {
         if (text.indexOf('%') < 0) return text.replace('+', ' ');
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -41,7 +52,9 @@ public final class QueryParameters {
             if (next == '%') {
                 int high = at + 2 < bytes.length ? Character.digit(bytes[at + 1], 16) : -1;
                 int low = high >= 0 ? Character.digit(bytes[at + 2], 16) : -1;
-                if (low < 0) throw PlainTextRejection.query("malformed percent-encoding in `" + field + "`");
+                if (low < 0) {
+                    throw PlainTextRejection.query("malformed percent-encoding in `" + field + "`");
+                }
                 bytes[length++] = (byte) (high << 4 | low);
                 at += 2;
             } else {
@@ -49,9 +62,13 @@ public final class QueryParameters {
             }
         }
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, length)).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes, 0, length))
+                    .toString();
         } catch (CharacterCodingException invalid) {
-            throw PlainTextRejection.query(field + " must be valid Unicode, but its bytes are not valid UTF-8");
+            throw PlainTextRejection.query(
+                    field + " must be valid Unicode, but its bytes are not valid UTF-8");
         }
     }
 
@@ -96,7 +113,8 @@ public final class QueryParameters {
         } catch (NumberFormatException malformed) {
             // reported below
         }
-        throw PlainTextRejection.query(field + ": invalid digit found in string, or not 0 to 2^63-1: `" + value + "`");
+        throw PlainTextRejection.query(
+                field + ": invalid digit found in string, or not 0 to 2^63-1: `" + value + "`");
     }
 
     public boolean flag(String field, boolean defaultValue) {
@@ -121,7 +139,8 @@ public final class QueryParameters {
                 try {
                     yield Double.parseDouble(value);
                 } catch (NumberFormatException malformed) {
-                    throw PlainTextRejection.query(field + ": invalid float literal `" + value + "`");
+                    throw PlainTextRejection.query(
+                            field + ": invalid float literal `" + value + "`");
                 }
             }
         };

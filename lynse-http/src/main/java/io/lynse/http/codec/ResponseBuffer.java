@@ -1,12 +1,18 @@
 package io.lynse.http.codec;
 
 import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
-/** Buffers a response in a growing array. If an output stream is given, the buffer is flushed to it at about {@link #BUFFERED_BYTES_MAX} bytes. A large response is therefore never held in full, and has no Content-Length. */
+/**
+ * Buffers a response in a growing array. If an output stream is given, the buffer is flushed to it
+ * at about {@link #BUFFERED_BYTES_MAX} bytes. A large response is therefore never held in full, and
+ * has no Content-Length.
+ */
 abstract class ResponseBuffer {
 
     /** The approximate number of bytes that are buffered before any are sent. */
@@ -25,7 +31,11 @@ abstract class ResponseBuffer {
      */
     ResponseBuffer(int expected, @Nullable OutputStream out) {
         this.out = out;
-        this.bytes = new byte[Math.max(out == null ? expected : Math.min(expected, BUFFERED_BYTES_MAX), 64)];
+        this.bytes =
+                new byte
+                        [Math.max(
+                                out == null ? expected : Math.min(expected, BUFFERED_BYTES_MAX),
+                                64)];
     }
 
     /** Ensures that the given number of bytes can be written at {@link #size}. */
@@ -35,7 +45,12 @@ abstract class ResponseBuffer {
             send(out);
             if (bytes.length >= more) return;
         }
-        bytes = Arrays.copyOf(bytes, Math.max((int) Math.min(bytes.length * 2L, Integer.MAX_VALUE - 64), Math.addExact(size, more)));
+        bytes =
+                Arrays.copyOf(
+                        bytes,
+                        Math.max(
+                                (int) Math.min(bytes.length * 2L, Integer.MAX_VALUE - 64),
+                                Math.addExact(size, more)));
     }
 
     /** Returns the number of bytes that have not been sent. */

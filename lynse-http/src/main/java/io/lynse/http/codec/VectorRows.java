@@ -5,10 +5,14 @@ import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.ElementType;
 import io.lynse.model.Vectors;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Collects float32 vectors in one buffer as they are parsed. The first row determines the dimension. */
+/**
+ * Collects float32 vectors in one buffer as they are parsed. The first row determines the
+ * dimension.
+ */
 final class VectorRows {
 
     private final long bodyBytes;
@@ -42,14 +46,25 @@ final class VectorRows {
             dimension = length;
             data = memory.grow(data, expectedBytes(textBytes, length * (long) Float.BYTES));
         } else if (length != dimension) {
-            throw new LynseException(new LynseError.InvalidArgument("vectors", dimensionMismatchMessage));
+            throw new LynseException(
+                    new LynseError.InvalidArgument("vectors", dimensionMismatchMessage));
         }
         int rowBytes = length * Float.BYTES;
         if (data.remaining() < rowBytes) {
             long needed = data.position() + (long) rowBytes;
-            data = memory.grow(data, Math.max(needed, Math.min(data.capacity() * 3L / 2, RequestMemory.BLOCK_BYTES_MAX)));
+            data =
+                    memory.grow(
+                            data,
+                            Math.max(
+                                    needed,
+                                    Math.min(
+                                            data.capacity() * 3L / 2,
+                                            RequestMemory.BLOCK_BYTES_MAX)));
         }
-        data.slice(data.position(), rowBytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(elements, 0, length);
+        data.slice(data.position(), rowBytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asFloatBuffer()
+                .put(elements, 0, length);
         data.position(data.position() + rowBytes);
         count++;
     }
@@ -63,10 +78,15 @@ final class VectorRows {
         return new Vectors(count, dimension, ElementType.FLOAT32, data.flip());
     }
 
-    /** Estimates the buffer size, assuming that all rows take about as much text as the first. A large estimate is capped at the size of the body. */
+    /**
+     * Estimates the buffer size, assuming that all rows take about as much text as the first. A
+     * large estimate is capped at the size of the body.
+     */
     private long expectedBytes(int textBytes, long rowBytes) {
         if (bodyBytes < 0) return 16 * rowBytes;
         long rows = Math.max(1, bodyBytes / Math.max(1, textBytes - textBytes / 32));
-        return Math.max(rowBytes, Math.min(rows * rowBytes, Math.max(bodyBytes, RequestMemory.HEAP_BLOCK_BYTES_MAX)));
+        return Math.max(
+                rowBytes,
+                Math.min(rows * rowBytes, Math.max(bodyBytes, RequestMemory.HEAP_BLOCK_BYTES_MAX)));
     }
 }

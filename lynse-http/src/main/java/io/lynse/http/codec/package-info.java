@@ -1,4 +1,7 @@
-/** Request and response bodies: JSON, with a fast parser for arrays of numbers, and the binary formats of docs/reference/http-api.md. */
+/**
+ * Request and response bodies: JSON, with a fast parser for arrays of numbers, and the binary
+ * formats of docs/reference/http-api.md.
+ */
 @NullMarked
 package io.lynse.http.codec;
 

@@ -5,18 +5,24 @@ import io.lynse.error.LynseException;
 import io.lynse.http.codec.IncompleteRequestException;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.PlainTextRejection;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Set;
+
 import org.apache.tomcat.util.http.InvalidParameterException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the response to a failed request. It is the only mapping from {@link LynseError} to HTTP status, error code and body. */
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Writes the response to a failed request. It is the only mapping from {@link LynseError} to HTTP
+ * status, error code and body.
+ */
 public final class HttpErrors {
 
     public static final String REQUEST_ID = "x-request-id";
@@ -24,7 +30,13 @@ public final class HttpErrors {
     private static final Logger log = LoggerFactory.getLogger(HttpErrors.class);
 
     /** The paths whose errors are sent as plain text, with only the message. */
-    private static final Set<String> TEXT_PATHS = Set.of("/search_binary", "/batch_search_binary", "/head_binary", "/tail_binary", "/read_blob");
+    private static final Set<String> TEXT_PATHS =
+            Set.of(
+                    "/search_binary",
+                    "/batch_search_binary",
+                    "/head_binary",
+                    "/tail_binary",
+                    "/read_blob");
 
     private static final Duration PROMOTION_RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -33,7 +45,8 @@ public final class HttpErrors {
     /**
      * The HTTP representation of an error.
      *
-     * @param retryAfter sent in whole seconds, at least 1; null if an unchanged retry would not help
+     * @param retryAfter sent in whole seconds, at least 1; null if an unchanged retry would not
+     *     help
      */
     record HttpError(int status, String code, @Nullable Duration retryAfter) {
         HttpError(int status, String code) {
@@ -57,67 +70,117 @@ public final class HttpErrors {
             case LynseError.Conflict _ -> new HttpError(409, "conflict");
             case LynseError.PayloadTooLarge _ -> new HttpError(413, "payload_too_large");
             case LynseError.KeyReused _ -> new HttpError(422, "idempotency_key_reused");
-            case LynseError.Overloaded overloaded -> new HttpError(429, "overloaded", overloaded.retryAfter());
-            case LynseError.Unavailable unavailable -> new HttpError(503, "unavailable", unavailable.retryAfter());
-            case LynseError.NotPrimary _, LynseError.StaleEpoch _ -> new HttpError(503, "not_primary", PROMOTION_RETRY_AFTER);
+            case LynseError.Overloaded overloaded ->
+                    new HttpError(429, "overloaded", overloaded.retryAfter());
+            case LynseError.Unavailable unavailable ->
+                    new HttpError(503, "unavailable", unavailable.retryAfter());
+            case LynseError.NotPrimary _, LynseError.StaleEpoch _ ->
+                    new HttpError(503, "not_primary", PROMOTION_RETRY_AFTER);
             case LynseError.DeadlineExceeded _ -> new HttpError(504, "deadline_exceeded");
             case LynseError.OutcomeUnknown _ -> new HttpError(504, "outcome_unknown");
-            // If parts were only rejected, the outcome is known and is a conflict. If any part is unknown, so is the whole request.
-            case LynseError.PartialWrite partial -> new HttpError(partial.unknown().isEmpty() ? 409 : 504, "partial_write");
+            // If parts were only rejected, the outcome is known and is a conflict. If any part is
+            // unknown, so is the whole request.
+            case LynseError.PartialWrite partial ->
+                    new HttpError(partial.unknown().isEmpty() ? 409 : 504, "partial_write");
             case LynseError.Internal _ -> new HttpError(500, "internal_error");
         };
     }
 
-    /** Writes the response for any exception from a route. An unexpected exception is a bug, and is logged here, once. */
-    public static void write(HttpServletRequest request, HttpServletResponse response, Throwable failure) throws IOException {
+    /**
+     * Writes the response for any exception from a route. An unexpected exception is a bug, and is
+     * logged here, once.
+     */
+    public static void write(
+            HttpServletRequest request, HttpServletResponse response, Throwable failure)
+            throws IOException {
         if (response.isCommitted()) {
-            log.atWarn().addKeyValue("path", request.getRequestURI()).setCause(failure).log("request failed after its response had started");
+            log.atWarn()
+                    .addKeyValue("path", request.getRequestURI())
+                    .setCause(failure)
+                    .log("request failed after its response had started");
             return;
         }
         switch (failure) {
-            case PlainTextRejection plainText -> text(response, plainText.status(), plainText.text());
+            case PlainTextRejection plainText ->
+                    text(response, plainText.status(), plainText.text());
             case HttpRejection rejection when TEXT_PATHS.contains(request.getRequestURI()) ->
-                text(response, rejection.status(), rejection.reason());
+                    text(response, rejection.status(), rejection.reason());
             case HttpRejection rejection -> json(response, rejection);
-            case InvalidParameterException malformed -> text(response, 400, PlainTextRejection.query(String.valueOf(malformed.getMessage())).text());
+            case InvalidParameterException malformed ->
+                    text(
+                            response,
+                            400,
+                            PlainTextRejection.query(String.valueOf(malformed.getMessage()))
+                                    .text());
             case LynseException failed -> error(request, response, failed.error());
-            case IOException incomplete -> text(response, 400, "the body could not be read: " + incomplete.getMessage());
-            case IncompleteRequestException incomplete -> text(response, 400, "the body could not be read: " + incomplete.getMessage());
+            case IOException incomplete ->
+                    text(response, 400, "the body could not be read: " + incomplete.getMessage());
+            case IncompleteRequestException incomplete ->
+                    text(response, 400, "the body could not be read: " + incomplete.getMessage());
             default -> {
-                log.atError().addKeyValue("request", response.getHeader(REQUEST_ID)).addKeyValue("path", request.getRequestURI())
-                        .setCause(failure).log("request failed");
-                respond(request, response, new LynseError.Internal("internal error, see the log under request " + response.getHeader(REQUEST_ID)));
+                log.atError()
+                        .addKeyValue("request", response.getHeader(REQUEST_ID))
+                        .addKeyValue("path", request.getRequestURI())
+                        .setCause(failure)
+                        .log("request failed");
+                respond(
+                        request,
+                        response,
+                        new LynseError.Internal(
+                                "internal error, see the log under request "
+                                        + response.getHeader(REQUEST_ID)));
             }
         }
     }
 
-    public static void error(HttpServletRequest request, HttpServletResponse response, LynseError error) throws IOException {
+    public static void error(
+            HttpServletRequest request, HttpServletResponse response, LynseError error)
+            throws IOException {
         if (error instanceof LynseError.Internal internal) {
-            log.atError().addKeyValue("request", response.getHeader(REQUEST_ID)).addKeyValue("path", request.getRequestURI()).log(internal.message());
+            log.atError()
+                    .addKeyValue("request", response.getHeader(REQUEST_ID))
+                    .addKeyValue("path", request.getRequestURI())
+                    .log(internal.message());
         }
         respond(request, response, error);
     }
 
-    private static void respond(HttpServletRequest request, HttpServletResponse response, LynseError error) throws IOException {
+    private static void respond(
+            HttpServletRequest request, HttpServletResponse response, LynseError error)
+            throws IOException {
         HttpError answer = toHttpError(error);
-        if (answer.status() == 401) response.setHeader("WWW-Authenticate", "Basic realm=\"LynseDB\"");
-        if (answer.retryAfter() != null) response.setHeader("Retry-After", Long.toString(Math.max(1, answer.retryAfter().toSeconds())));
+        if (answer.status() == 401) {
+            response.setHeader("WWW-Authenticate", "Basic realm=\"LynseDB\"");
+        }
+        if (answer.retryAfter() != null) {
+            response.setHeader(
+                    "Retry-After", Long.toString(Math.max(1, answer.retryAfter().toSeconds())));
+        }
         if (TEXT_PATHS.contains(request.getRequestURI())) {
             text(response, answer.status(), error.message());
             return;
         }
         var body = openBody(answer.code(), error.message());
         if (error instanceof LynseError.PartialWrite partial) {
-            body.raw(",\"refused\":").value(partial.refused()).raw(",\"unknown\":").value(partial.unknown())
-                    .raw(",\"written\":").value(partial.written());
+            body.raw(",\"refused\":")
+                    .value(partial.refused())
+                    .raw(",\"unknown\":")
+                    .value(partial.unknown())
+                    .raw(",\"written\":")
+                    .value(partial.written());
         }
-        if (answer.status() == 500) body.raw(",\"request_id\":").string(String.valueOf(response.getHeader(REQUEST_ID)));
+        if (answer.status() == 500) {
+            body.raw(",\"request_id\":").string(String.valueOf(response.getHeader(REQUEST_ID)));
+        }
         send(response, answer.status(), "application/json", body.raw("}").toBytes());
     }
 
     /** Sends the rejection as a JSON error body, on any route. */
-    public static void json(HttpServletResponse response, HttpRejection rejection) throws IOException {
-        if (rejection.status() == 429 || rejection.status() == 503) response.setHeader("Retry-After", "1");
+    public static void json(HttpServletResponse response, HttpRejection rejection)
+            throws IOException {
+        if (rejection.status() == 429 || rejection.status() == 503) {
+            response.setHeader("Retry-After", "1");
+        }
         byte[] body = openBody(rejection.code(), rejection.reason()).raw("}").toBytes();
         send(response, rejection.status(), "application/json", body);
     }
@@ -132,11 +195,13 @@ public final class HttpErrors {
         response.setContentLength(0);
     }
 
-    public static void text(HttpServletResponse response, int status, String text) throws IOException {
+    public static void text(HttpServletResponse response, int status, String text)
+            throws IOException {
         send(response, status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void send(HttpServletResponse response, int status, String type, byte[] body) throws IOException {
+    private static void send(HttpServletResponse response, int status, String type, byte[] body)
+            throws IOException {
         response.resetBuffer();
         response.setStatus(status);
         response.setContentType(type);

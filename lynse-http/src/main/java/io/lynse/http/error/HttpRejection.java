@@ -1,6 +1,8 @@
 package io.lynse.http.error;
 
-/** A client error that exists only in HTTP and therefore has no {@link io.lynse.error.LynseError}. */
+/**
+ * A client error that exists only in HTTP and therefore has no {@link io.lynse.error.LynseError}.
+ */
 public final class HttpRejection extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -9,7 +11,10 @@ public final class HttpRejection extends RuntimeException {
     private final String code;
     private final String reason;
 
-    /** Creates a rejection whose error body has the given {@code code}, and {@code reason} as its message. */
+    /**
+     * Creates a rejection whose error body has the given {@code code}, and {@code reason} as its
+     * message.
+     */
     public HttpRejection(int status, String code, String reason) {
         super(reason, null, false, false);
         this.status = status;

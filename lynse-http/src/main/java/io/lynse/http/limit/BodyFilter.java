@@ -6,6 +6,7 @@ import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.wire.GrpcWeb;
+
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -13,24 +14,38 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Enforces the size limit of JSON and binary bodies (413). A body with a Content-Length is checked before it is read. Gzip bodies are decompressed, and limits and budgets then apply to the decompressed bytes.
- * <p>The filter also gives every request a {@link RequestMemory} for its body and response, within the node's budgets (429).
+ * Enforces the size limit of JSON and binary bodies (413). A body with a Content-Length is checked
+ * before it is read. Gzip bodies are decompressed, and limits and budgets then apply to the
+ * decompressed bytes.
+ *
+ * <p>The filter also gives every request a {@link RequestMemory} for its body and response, within
+ * the node's budgets (429).
  */
 public final class BodyFilter implements Filter {
 
     private static final String MEMORY = RequestMemory.class.getName();
 
-    private static final Set<String> BINARY_PATHS = Set.of("/search_binary", "/batch_search_binary", "/add_records_binary", "/upsert_records_binary",
-            "/bulk_add_binary", "/add_binary_ids", "/upsert_binary", "/write_blob");
+    private static final Set<String> BINARY_PATHS =
+            Set.of(
+                    "/search_binary",
+                    "/batch_search_binary",
+                    "/add_records_binary",
+                    "/upsert_records_binary",
+                    "/bulk_add_binary",
+                    "/add_binary_ids",
+                    "/upsert_binary",
+                    "/write_blob");
 
     /** A body up to this size arrives at once and needs no deadline. */
     private static final int SMALL_BODY_BYTES = 64 * 1024;
+
     private static final String GZIP_NOTE = " (The limit applies to the decompressed body.)";
 
     private final long jsonMax;
@@ -44,7 +59,11 @@ public final class BodyFilter implements Filter {
      * @param readTimeout how long a large body may take to arrive
      * @param memoryFactory creates the memory for each request
      */
-    public BodyFilter(long jsonMax, long binaryMax, Duration readTimeout, Supplier<RequestMemory> memoryFactory) {
+    public BodyFilter(
+            long jsonMax,
+            long binaryMax,
+            Duration readTimeout,
+            Supplier<RequestMemory> memoryFactory) {
         this.jsonMax = jsonMax;
         this.binaryMax = binaryMax;
         this.readTimeout = readTimeout;
@@ -58,9 +77,11 @@ public final class BodyFilter implements Filter {
     }
 
     @Override
-    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
         var http = (HttpServletRequest) request;
-        // Calls between nodes are limited as on the gRPC port: per message, and in total by the receiving service.
+        // Calls between nodes are limited as on the gRPC port: per message, and in total by the
+        // receiving service.
         if (http.getServletPath().equals(GrpcWeb.PATH)) {
             chain.doFilter(request, response);
             return;
@@ -75,38 +96,64 @@ public final class BodyFilter implements Filter {
             return;
         }
         long length = http.getContentLengthLong();
-        boolean small = length >= 0 ? length <= SMALL_BODY_BYTES && length <= jsonMax && length <= binaryMax : http.getHeader("transfer-encoding") == null;
+        boolean small =
+                length >= 0
+                        ? length <= SMALL_BODY_BYTES && length <= jsonMax && length <= binaryMax
+                        : http.getHeader("transfer-encoding") == null;
         try (RequestMemory memory = memoryFactory.get()) {
             request.setAttribute(MEMORY, memory);
-            if (small && !gzip) chain.doFilter(request, response);
-            else filterBounded(http, httpResponse, gzip, chain);
+            if (small && !gzip) {
+                chain.doFilter(request, response);
+            } else {
+                filterBounded(http, httpResponse, gzip, chain);
+            }
         }
     }
 
-    private void filterBounded(HttpServletRequest request, HttpServletResponse response, boolean gzip, FilterChain chain)
+    private void filterBounded(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            boolean gzip,
+            FilterChain chain)
             throws IOException, ServletException {
         boolean binary = BINARY_PATHS.contains(request.getRequestURI());
         long bytesMax = binary ? binaryMax : jsonMax;
         if (request.getContentLengthLong() > bytesMax) {
-            HttpErrors.write(request, response, tooLarge(binary, request.getContentLengthLong(), ""));
+            HttpErrors.write(
+                    request, response, tooLarge(binary, request.getContentLengthLong(), ""));
             return;
         }
         Deadline deadline = Deadline.after(readTimeout);
-        var received = new BoundedRequest(request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
+        var received =
+                new BoundedRequest(
+                        request, bytesMax, deadline, bytes -> tooLarge(binary, bytes, ""));
         if (!gzip) {
             chain.doFilter(received, response);
             return;
         }
-        // The compressed stream stays bounded too, because endless gzip input can decompress to nothing.
+        // The compressed stream stays bounded too, because endless gzip input can decompress to
+        // nothing.
         try (var decompressed = new GzipRequest(received, memory(request))) {
             chain.doFilter(
-                    new BoundedRequest(decompressed, bytesMax, deadline, bytes -> tooLarge(binary, bytes, GZIP_NOTE)),
+                    new BoundedRequest(
+                            decompressed,
+                            bytesMax,
+                            deadline,
+                            bytes -> tooLarge(binary, bytes, GZIP_NOTE)),
                     response);
         }
     }
 
     private RuntimeException tooLarge(boolean binary, long bytes, String note) {
-        return new PlainTextRejection(413, (binary ? "payload reached size limit"
-                : "JSON payload (" + bytes + " bytes) is larger than allowed (limit: " + jsonMax + " bytes).") + note);
+        return new PlainTextRejection(
+                413,
+                (binary
+                                ? "payload reached size limit"
+                                : "JSON payload ("
+                                        + bytes
+                                        + " bytes) is larger than allowed (limit: "
+                                        + jsonMax
+                                        + " bytes).")
+                        + note);
     }
 }

@@ -2,10 +2,12 @@ package io.lynse.http.limit;
 
 import io.lynse.http.codec.PlainTextRejection;
 import io.lynse.model.Deadline;
+
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+
 import java.io.IOException;
 import java.util.function.LongFunction;
 
@@ -20,9 +22,14 @@ final class BoundedRequest extends HttpServletRequestWrapper {
     /**
      * Wraps a request.
      *
-     * @param tooLarge creates the exception for a body that exceeds the limit, from the number of bytes read
+     * @param tooLarge creates the exception for a body that exceeds the limit, from the number of
+     *     bytes read
      */
-    BoundedRequest(HttpServletRequest request, long bytesMax, Deadline deadline, LongFunction<RuntimeException> tooLarge) {
+    BoundedRequest(
+            HttpServletRequest request,
+            long bytesMax,
+            Deadline deadline,
+            LongFunction<RuntimeException> tooLarge) {
         super(request);
         this.bytesMax = bytesMax;
         this.deadline = deadline;
@@ -34,7 +41,10 @@ final class BoundedRequest extends HttpServletRequestWrapper {
         read += bytes;
         if (read > bytesMax) throw tooLarge.apply(read);
         // A slow client holds memory that other requests cannot use.
-        if (deadline.remainingNanos() <= 0) throw new PlainTextRejection(408, "the body did not arrive in time: only " + read + " bytes were received");
+        if (deadline.remainingNanos() <= 0) {
+            throw new PlainTextRejection(
+                    408, "the body did not arrive in time: only " + read + " bytes were received");
+        }
         return bytes;
     }
 

@@ -4,10 +4,14 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
+
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Collections;
@@ -16,22 +20,39 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
-import org.jspecify.annotations.Nullable;
 
-/** A request whose gzip body is decompressed while it is read. The decompressed length is unknown in advance. */
+/**
+ * A request whose gzip body is decompressed while it is read. The decompressed length is unknown in
+ * advance.
+ */
 final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseable {
 
     private static final String HEADER = "Content-Encoding";
     private static final int BUFFER_BYTES = 16 * 1024;
+
     /** The input buffer, plus zlib's window and state. */
     private static final int DECODER_BYTES = BUFFER_BYTES + 48 * 1024;
 
     private final RequestMemory memory;
     private @Nullable GZIPInputStream decoder;
 
-    /** Other values are ignored, because some clients send a character set such as {@code UTF-8} in this header. */
+    /**
+     * Other values are ignored, because some clients send a character set such as {@code UTF-8} in
+     * this header.
+     */
     private static final Set<String> CONTENT_CODINGS =
-            Set.of("gzip", "x-gzip", "br", "deflate", "zstd", "compress", "x-compress", "snappy", "lz4", "bzip2", "xz");
+            Set.of(
+                    "gzip",
+                    "x-gzip",
+                    "br",
+                    "deflate",
+                    "zstd",
+                    "compress",
+                    "x-compress",
+                    "snappy",
+                    "lz4",
+                    "bzip2",
+                    "xz");
 
     GzipRequest(HttpServletRequest request, RequestMemory memory) {
         super(request);
@@ -46,14 +67,19 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
     static boolean isGzip(HttpServletRequest request) {
         if (request.getHeader(HEADER) == null) return false;
         String header = String.join(", ", Collections.list(request.getHeaders(HEADER)));
-        List<String> encodings = List.of(header.toLowerCase(Locale.ROOT).split(",")).stream()
-                .map(String::strip)
-                .filter(CONTENT_CODINGS::contains)
-                .toList();
+        List<String> encodings =
+                List.of(header.toLowerCase(Locale.ROOT).split(",")).stream()
+                        .map(String::strip)
+                        .filter(CONTENT_CODINGS::contains)
+                        .toList();
         if (encodings.isEmpty()) return false;
         if (encodings.equals(List.of("gzip")) || encodings.equals(List.of("x-gzip"))) return true;
-        throw new HttpRejection(415, "unsupported_encoding",
-                "Unsupported Content-Encoding: " + header + ". Send the body uncompressed or compressed with gzip.");
+        throw new HttpRejection(
+                415,
+                "unsupported_encoding",
+                "Unsupported Content-Encoding: "
+                        + header
+                        + ". Send the body uncompressed or compressed with gzip.");
     }
 
     @Override
@@ -82,7 +108,9 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
 
     private static LynseException invalid(String cause) {
         return new LynseException(
-                LynseError.invalid(HEADER, "Content-Encoding is gzip, but the body is not valid gzip: " + cause));
+                LynseError.invalid(
+                        HEADER,
+                        "Content-Encoding is gzip, but the body is not valid gzip: " + cause));
     }
 
     @Override

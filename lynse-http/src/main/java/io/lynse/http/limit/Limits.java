@@ -6,7 +6,8 @@ import io.lynse.error.LynseException;
 /**
  * The maximum counts in one request. A value of 0 disables the limit.
  *
- * @param topKMax the limit for {@code k}, {@code n}, {@code max_results} and {@code candidate_limit}
+ * @param topKMax the limit for {@code k}, {@code n}, {@code max_results} and {@code
+ *     candidate_limit}
  * @param batchMax the limit for the number of vectors, queries and ids
  */
 public record Limits(int topKMax, int batchMax) {
@@ -31,7 +32,17 @@ public record Limits(int topKMax, int batchMax) {
 
     private static int checked(String field, int value, String limit, int max) {
         if (max > 0 && value > max) {
-            throw new LynseException(new LynseError.InvalidArgument(field, "Invalid argument: " + field + " " + value + " exceeds server " + limit + " " + max));
+            throw new LynseException(
+                    new LynseError.InvalidArgument(
+                            field,
+                            "Invalid argument: "
+                                    + field
+                                    + " "
+                                    + value
+                                    + " exceeds server "
+                                    + limit
+                                    + " "
+                                    + max));
         }
         return value;
     }

@@ -1,6 +1,7 @@
 package io.lynse.http.meter;
 
 import io.lynse.http.error.HttpErrors;
+
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -8,12 +9,17 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The outermost filter. It adds {@code x-request-id} to every response, and counts and times every request. */
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The outermost filter. It adds {@code x-request-id} to every response, and counts and times every
+ * request.
+ */
 public final class RequestFilter implements Filter {
 
     private static final Logger log = LoggerFactory.getLogger(RequestFilter.class);
@@ -26,7 +32,8 @@ public final class RequestFilter implements Filter {
     }
 
     @Override
-    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain) throws IOException, ServletException {
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
         var http = (HttpServletRequest) request;
         var httpResponse = (HttpServletResponse) response;
         long id = requests.incrementAndGet();
@@ -38,10 +45,16 @@ public final class RequestFilter implements Filter {
             failed = false;
         } finally {
             long nanos = System.nanoTime() - start;
-            meters.record(http.getRequestURI(), failed ? 500 : httpResponse.getStatus(), failed, nanos);
+            meters.record(
+                    http.getRequestURI(), failed ? 500 : httpResponse.getStatus(), failed, nanos);
             if (log.isDebugEnabled()) {
-                log.atDebug().addKeyValue("request", id).addKeyValue("method", http.getMethod()).addKeyValue("path", http.getRequestURI())
-                        .addKeyValue("status", httpResponse.getStatus()).addKeyValue("micros", nanos / 1000).log("http_request");
+                log.atDebug()
+                        .addKeyValue("request", id)
+                        .addKeyValue("method", http.getMethod())
+                        .addKeyValue("path", http.getRequestURI())
+                        .addKeyValue("status", httpResponse.getStatus())
+                        .addKeyValue("micros", nanos / 1000)
+                        .log("http_request");
             }
         }
     }

@@ -2,10 +2,10 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.http.backend.CatalogOperations.IntegerRouting;
 import io.lynse.http.backend.CatalogOperations;
-import io.lynse.http.backend.MaintenanceOperations.StoragePath;
+import io.lynse.http.backend.CatalogOperations.IntegerRouting;
 import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.MaintenanceOperations.StoragePath;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionInfo;
@@ -15,13 +15,15 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Names;
 import io.lynse.model.ReadContext;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.PostMapping;
 
 /** The routes that create, drop, list and configure collections. */
 @Controller
@@ -35,7 +37,11 @@ final class CollectionController {
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
 
-    CollectionController(RouteContext context, CatalogOperations catalog, ReadOperations reads, MaintenanceOperations maintenance) {
+    CollectionController(
+            RouteContext context,
+            CatalogOperations catalog,
+            ReadOperations reads,
+            MaintenanceOperations maintenance) {
         this.context = context;
         this.catalog = catalog;
         this.reads = reads;
@@ -45,7 +51,11 @@ final class CollectionController {
     @PostMapping("/required_collection")
     Envelope open(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
-        var spec = new CollectionSpec(body.nonNegativeInt("dim", 0), elementType(body.textOrNull("dtypes")), body.textOrNull("description"));
+        var spec =
+                new CollectionSpec(
+                        body.nonNegativeInt("dim", 0),
+                        elementType(body.textOrNull("dtypes")),
+                        body.textOrNull("description"));
         boolean dropIfExists = body.flag("drop_if_exists", false);
         CollectionInfo info = catalog.openCollection(name, spec, dropIfExists, deadline);
         context.audit("required_collection", name);
@@ -59,8 +69,12 @@ final class CollectionController {
             case null -> ElementType.FLOAT32;
             case "float32", "f32" -> ElementType.FLOAT32;
             case "float16", "f16" -> ElementType.FLOAT16;
-            default -> throw RouteContext.invalid("dtypes",
-                    "Invalid argument: unsupported vector dtype '" + dtypes + "'; expected float32/f32 or float16/f16");
+            default ->
+                    throw RouteContext.invalid(
+                            "dtypes",
+                            "Invalid argument: unsupported vector dtype '"
+                                    + dtypes
+                                    + "'; expected float32/f32 or float16/f16");
         };
     }
 
@@ -77,13 +91,16 @@ final class CollectionController {
         String database = body.database();
         String collection = body.text("collection_name");
         requireDatabase(database);
-        return Envelope.ofDatabase(database).with("collection_name", collection).with("exists", exists(database, collection));
+        return Envelope.ofDatabase(database)
+                .with("collection_name", collection)
+                .with("exists", exists(database, collection));
     }
 
     /** Returns whether the collection exists. An invalid name gives false instead of an error. */
     private boolean exists(String database, String collection) {
         try {
-            return catalog.collectionExists(new CollectionName(database, Names.collection(collection)));
+            return catalog.collectionExists(
+                    new CollectionName(database, Names.collection(collection)));
         } catch (LynseException invalidName) {
             if (invalidName.error() instanceof LynseError.InvalidArgument) return false;
             throw invalidName;
@@ -91,18 +108,32 @@ final class CollectionController {
     }
 
     private void requireDatabase(String database) {
-        if (!catalog.databaseExists(database)) throw new LynseException(new LynseError.NotFound("database", database));
+        if (!catalog.databaseExists(database)) {
+            throw new LynseException(new LynseError.NotFound("database", database));
+        }
     }
 
     @PostMapping("/get_collection_config")
     Envelope config(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         requireDatabase(name.database());
-        if (!catalog.collectionExists(name)) throw RouteContext.invalid("collection_name", "Collection '" + name.collection() + "' not found in config");
-        return Envelope.of(name).with("config", config(catalog.describeCollection(name), catalog.integerRouting(name, deadline)));
+        if (!catalog.collectionExists(name)) {
+            throw RouteContext.invalid(
+                    "collection_name",
+                    "Collection '" + name.collection() + "' not found in config");
+        }
+        return Envelope.of(name)
+                .with(
+                        "config",
+                        config(
+                                catalog.describeCollection(name),
+                                catalog.integerRouting(name, deadline)));
     }
 
-    /** Builds a collection's config. Clients treat the presence of {@code integer_id_routing}, whatever its value, as the sign of a cluster. */
+    /**
+     * Builds a collection's config. Clients treat the presence of {@code integer_id_routing},
+     * whatever its value, as the sign of a cluster.
+     */
     private Map<String, Object> config(CollectionInfo info, IntegerRouting routing) {
         var config = new TreeMap<String, @Nullable Object>(catalog.extraConfig(info.name()));
         config.put("chunk_size", CHUNK_SIZE);
@@ -121,7 +152,10 @@ final class CollectionController {
     @PostMapping("/show_collections")
     Envelope list(JsonObject body) {
         String database = databaseParameter(body);
-        List<String> names = catalog.listCollections(database).stream().map(info -> info.name().collection()).toList();
+        List<String> names =
+                catalog.listCollections(database).stream()
+                        .map(info -> info.name().collection())
+                        .toList();
         return Envelope.ofDatabase(database).with("collections", names);
     }
 
@@ -135,10 +169,17 @@ final class CollectionController {
             detail.put("dim", info.dimension());
             detail.put("dtypes", info.elementType().text());
             try {
-                detail.put("shape", List.of(reads.stats(info.name(), false, ReadContext.defaults(), deadline).rows(), info.dimension()));
+                detail.put(
+                        "shape",
+                        List.of(
+                                reads.stats(info.name(), false, ReadContext.defaults(), deadline)
+                                        .rows(),
+                                info.dimension()));
             } catch (LynseException failed) {
                 // A collection with failed files must not prevent the others from being listed.
-                if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) throw failed;
+                if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) {
+                    throw failed;
+                }
                 detail.put("unavailable", reason);
             }
             if (info.description() != null) detail.put("description", info.description());
@@ -149,7 +190,10 @@ final class CollectionController {
     }
 
     private static String databaseParameter(JsonObject body) {
-        if (body.raw("database_name") == null) throw RouteContext.invalid("database_name", "Missing required parameter: database_name");
+        if (body.raw("database_name") == null) {
+            throw RouteContext.invalid(
+                    "database_name", "Missing required parameter: database_name");
+        }
         return body.database();
     }
 
@@ -169,7 +213,18 @@ final class CollectionController {
         Envelope envelope = Envelope.of(name).with("collection_path", path.path());
         if (path.path() != null) return envelope;
         var shards = new ArrayList<Map<String, Object>>();
-        path.groups().forEach(group -> shards.add(new TreeMap<>(Map.of("group", group.group(), "uri", group.uri(), "collection_path", group.path()))));
+        path.groups()
+                .forEach(
+                        group ->
+                                shards.add(
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "group",
+                                                        group.group(),
+                                                        "uri",
+                                                        group.uri(),
+                                                        "collection_path",
+                                                        group.path()))));
         return envelope.with("shards", shards);
     }
 }

@@ -11,12 +11,14 @@ import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.index.IndexMode;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.PostMapping;
 
 /** The routes that describe a collection's content: counts, field names, largest id and index. */
 @Controller
@@ -42,19 +44,24 @@ final class CountController {
         CollectionName name = body.collection();
         CollectionStats stats = reads.stats(name, false, readContext, deadline);
         IndexMode mode = stats.info().indexMode();
-        return Envelope.of(name).with("stats", new TreeMap<>(Map.of(
-                "dimension", stats.info().dimension(),
-                "index_mode", mode == null ? "none" : mode.text(),
-                "max_id", stats.maxId(),
-                "n_live", stats.live(),
-                "n_tombstoned", stats.tombstones(),
-                "n_vectors", stats.rows())));
+        return Envelope.of(name)
+                .with(
+                        "stats",
+                        new TreeMap<>(
+                                Map.of(
+                                        "dimension", stats.info().dimension(),
+                                        "index_mode", mode == null ? "none" : mode.text(),
+                                        "max_id", stats.maxId(),
+                                        "n_live", stats.live(),
+                                        "n_tombstoned", stats.tombstones(),
+                                        "n_vectors", stats.rows())));
     }
 
     @PostMapping("/list_fields")
     Envelope fields(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("fields", reads.stats(name, true, readContext, deadline).fieldNames());
+        return Envelope.of(name)
+                .with("fields", reads.stats(name, true, readContext, deadline).fieldNames());
     }
 
     @PostMapping("/index_mode")
@@ -67,7 +74,8 @@ final class CountController {
     @PostMapping("/max_id")
     Envelope maxId(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("max_id", reads.stats(name, false, readContext, deadline).maxId());
+        return Envelope.of(name)
+                .with("max_id", reads.stats(name, false, readContext, deadline).maxId());
     }
 
     /** Checks whether a row exists. An invalid id gives false instead of an error. */
@@ -78,7 +86,11 @@ final class CountController {
         Object rawId = body.raw("id");
         RowId id = "".equals(rawId) ? null : JsonObject.id(rawId);
         catalog.describeCollection(name);
-        return Envelope.of(name).with("is_id_exists", id != null && reads.hasRow(name, Ids.of(List.of(id)), readContext, deadline));
+        return Envelope.of(name)
+                .with(
+                        "is_id_exists",
+                        id != null
+                                && reads.hasRow(name, Ids.of(List.of(id)), readContext, deadline));
     }
 
     @PostMapping("/list_vector_fields")
@@ -86,11 +98,19 @@ final class CountController {
         CollectionName name = body.collection();
         CollectionInfo info = catalog.describeCollection(name);
         IndexMode mode = info.indexMode() == null ? IndexMode.DEFAULT : info.indexMode();
-        return Envelope.of(name).with("fields", List.of(new TreeMap<>(Map.of(
-                "dimension", info.dimension(),
-                "dtypes", info.elementType().text(),
-                "index_mode", mode.text(),
-                "metric", mode.metric().name().toLowerCase(Locale.ROOT),
-                "name", "default"))));
+        return Envelope.of(name)
+                .with(
+                        "fields",
+                        List.of(
+                                new TreeMap<>(
+                                        Map.of(
+                                                "dimension", info.dimension(),
+                                                "dtypes", info.elementType().text(),
+                                                "index_mode", mode.text(),
+                                                "metric",
+                                                        mode.metric()
+                                                                .name()
+                                                                .toLowerCase(Locale.ROOT),
+                                                "name", "default"))));
     }
 }

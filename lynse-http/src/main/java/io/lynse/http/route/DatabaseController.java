@@ -5,6 +5,7 @@ import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.Deadline;
 import io.lynse.model.Names;
+
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -48,7 +49,8 @@ final class DatabaseController {
     Envelope exists(JsonObject body) {
         String name = body.text("database_name");
         try {
-            return Envelope.ofDatabase(name).with("exists", catalog.databaseExists(Names.database(name)));
+            return Envelope.ofDatabase(name)
+                    .with("exists", catalog.databaseExists(Names.database(name)));
         } catch (LynseException invalidName) {
             return Envelope.ofDatabase(name).with("exists", false);
         }

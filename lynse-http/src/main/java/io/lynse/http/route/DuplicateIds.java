@@ -2,15 +2,20 @@ package io.lynse.http.route;
 
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
-import java.util.HashSet;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
 
 /** Finds duplicate ids in a batch. */
 final class DuplicateIds {
 
     private DuplicateIds() {}
 
-    /** Returns the first repeated id, or null if all ids are distinct. Ascending ids, the common case, need only one pass. */
+    /**
+     * Returns the first repeated id, or null if all ids are distinct. Ascending ids, the common
+     * case, need only one pass.
+     */
     static @Nullable RowId find(Ids ids) {
         return switch (ids) {
             case Ids.Range _ -> null;
@@ -29,7 +34,10 @@ final class DuplicateIds {
         return true;
     }
 
-    /** Uses open addressing in a table that is at most half full. Empty slots hold -1, which is not a valid id. */
+    /**
+     * Uses open addressing in a table that is at most half full. Empty slots hold -1, which is not
+     * a valid id.
+     */
     private static @Nullable RowId find(long[] values) {
         int mask = (Integer.highestOneBit(Math.max(values.length, 1)) << 2) - 1;
         long[] table = new long[mask + 1];

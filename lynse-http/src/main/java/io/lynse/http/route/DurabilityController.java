@@ -1,16 +1,21 @@
 package io.lynse.http.route;
 
-import io.lynse.http.backend.MaintenanceOperations.Durability;
 import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.MaintenanceOperations.Durability;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
-import java.util.Map;
-import java.util.TreeMap;
+
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** The commit, flush, checkpoint and close routes. Every acknowledged write is already durable, so these only move buffered rows into segments. */
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The commit, flush, checkpoint and close routes. Every acknowledged write is already durable, so
+ * these only move buffered rows into segments.
+ */
 @Controller
 final class DurabilityController {
 
@@ -24,9 +29,18 @@ final class DurabilityController {
     Envelope commit(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         maintenance.persist(name, Durability.COMMIT, deadline);
-        // Combines both LynseDB formats: a node returns status and result, and a coordinator echoes the names.
-        return Envelope.of(name).with("status", "Success")
-                .with("result", new TreeMap<>(Map.of("collection_name", name.collection(), "database_name", name.database())));
+        // Combines both LynseDB formats: a node returns status and result, and a coordinator echoes
+        // the names.
+        return Envelope.of(name)
+                .with("status", "Success")
+                .with(
+                        "result",
+                        new TreeMap<>(
+                                Map.of(
+                                        "collection_name",
+                                        name.collection(),
+                                        "database_name",
+                                        name.database())));
     }
 
     @PostMapping("/flush")

@@ -2,12 +2,18 @@ package io.lynse.http.route;
 
 import io.lynse.http.codec.JsonOut;
 import io.lynse.model.CollectionName;
+
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.TreeMap;
+
 import org.jspecify.annotations.Nullable;
 
-/** A success response: {@code {"status":"success","params":{...}}}. The params are in alphabetical order, as a LynseDB node sends them. */
+import java.io.IOException;
+import java.util.TreeMap;
+
+/**
+ * A success response: {@code {"status":"success","params":{...}}}. The params are in alphabetical
+ * order, as a LynseDB node sends them.
+ */
 public final class Envelope {
 
     private final TreeMap<String, @Nullable Object> params = new TreeMap<>();
@@ -43,6 +49,10 @@ public final class Envelope {
      * @param expected the estimated size in bytes
      */
     void send(HttpServletResponse response, int expected) throws IOException {
-        FastPathServlet.jsonOut(response, expected).raw("{\"status\":\"success\",\"params\":").object(params).raw("}").finish(response);
+        FastPathServlet.jsonOut(response, expected)
+                .raw("{\"status\":\"success\",\"params\":")
+                .object(params)
+                .raw("}")
+                .finish(response);
     }
 }

@@ -3,10 +3,10 @@ package io.lynse.http.route;
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.web.HttpMediaTypeNotAcceptableException;
@@ -17,7 +17,13 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.NoHandlerFoundException;
 import org.springframework.web.servlet.resource.NoResourceFoundException;
 
-/** Passes controller exceptions to {@link HttpErrors}, as the servlets do. An unknown route or method gets an empty 404, never a 405. */
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * Passes controller exceptions to {@link HttpErrors}, as the servlets do. An unknown route or
+ * method gets an empty 404, never a 405.
+ */
 final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
 
     @Override
@@ -26,13 +32,27 @@ final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
     }
 
     @Override
-    public ModelAndView resolveException(HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception failure) {
+    public ModelAndView resolveException(
+            HttpServletRequest request,
+            HttpServletResponse response,
+            @Nullable Object handler,
+            Exception failure) {
         try {
             switch (failure) {
-                case NoHandlerFoundException _, NoResourceFoundException _, HttpRequestMethodNotSupportedException _ -> HttpErrors.notFound(response);
-                case MethodArgumentTypeMismatchException mistyped -> HttpErrors.error(request, response, invalid(mistyped));
-                case HttpMediaTypeNotAcceptableException _ -> HttpErrors.json(response, new HttpRejection(
-                        406, "not_acceptable", "This route produces no content type that the Accept header allows."));
+                case NoHandlerFoundException _,
+                        NoResourceFoundException _,
+                        HttpRequestMethodNotSupportedException _ ->
+                        HttpErrors.notFound(response);
+                case MethodArgumentTypeMismatchException mistyped ->
+                        HttpErrors.error(request, response, invalid(mistyped));
+                case HttpMediaTypeNotAcceptableException _ ->
+                        HttpErrors.json(
+                                response,
+                                new HttpRejection(
+                                        406,
+                                        "not_acceptable",
+                                        "This route produces no content type that the Accept header"
+                                                + " allows."));
                 default -> HttpErrors.write(request, response, failure);
             }
         } catch (IOException disconnected) {
@@ -43,7 +63,13 @@ final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
 
     private static LynseError invalid(MethodArgumentTypeMismatchException mistyped) {
         Class<?> type = mistyped.getRequiredType();
-        return LynseError.invalid(mistyped.getName(), mistyped.getName() + ": expected " + (type == null ? "another type" : type.getSimpleName())
-                + ", got \"" + mistyped.getValue() + "\"");
+        return LynseError.invalid(
+                mistyped.getName(),
+                mistyped.getName()
+                        + ": expected "
+                        + (type == null ? "another type" : type.getSimpleName())
+                        + ", got \""
+                        + mistyped.getValue()
+                        + "\"");
     }
 }

@@ -1,11 +1,17 @@
 package io.lynse.http.route;
 
 import io.lynse.model.IdempotencyKey;
+
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.Enumeration;
+
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code Idempotency-Key} header of a write. All other routes are idempotent and ignore it. */
+import java.util.Enumeration;
+
+/**
+ * Reads the {@code Idempotency-Key} header of a write. All other routes are idempotent and ignore
+ * it.
+ */
 final class IdempotencyHeader {
 
     private IdempotencyHeader() {}
@@ -19,7 +25,10 @@ final class IdempotencyHeader {
         Enumeration<String> values = request.getHeaders(IdempotencyKey.HEADER);
         if (!values.hasMoreElements()) return null;
         var key = new IdempotencyKey(values.nextElement().strip());
-        if (values.hasMoreElements()) throw RouteContext.invalid(IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
+        if (values.hasMoreElements()) {
+            throw RouteContext.invalid(
+                    IdempotencyKey.HEADER, "Idempotency-Key: the header appears more than once");
+        }
         return key;
     }
 }

@@ -7,13 +7,15 @@ import io.lynse.model.Deadline;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.PostMapping;
 
 /** The routes that build and remove indexes. */
 @Controller
@@ -32,15 +34,34 @@ final class IndexController {
         CollectionName name = body.collection();
         String requestedMode = body.textOrNull("index_mode");
         String text = requestedMode == null ? IndexMode.DEFAULT.text() : requestedMode;
-        IndexMode mode = IndexMode.parse(text).orElseThrow(() -> RouteContext.invalid("index_mode", "Invalid argument: " + (knownFamily(text)
-                ? "unsupported index/metric combination '" + text + "'" : "unknown index type '" + text + "'")));
+        IndexMode mode =
+                IndexMode.parse(text)
+                        .orElseThrow(
+                                () ->
+                                        RouteContext.invalid(
+                                                "index_mode",
+                                                "Invalid argument: "
+                                                        + (knownFamily(text)
+                                                                ? "unsupported index/metric"
+                                                                        + " combination '"
+                                                                        + text
+                                                                        + "'"
+                                                                : "unknown index type '"
+                                                                        + text
+                                                                        + "'")));
         IndexParameters parameters = IndexParameters.of(mode, requestedParameters(body));
         maintenance.setIndex(name, mode, parameters, deadline);
         context.audit("build_index", name);
-        return Envelope.of(name).with("index_mode", text).with("n_clusters", body.raw("n_clusters")).with("params", body.raw("params"));
+        return Envelope.of(name)
+                .with("index_mode", text)
+                .with("n_clusters", body.raw("n_clusters"))
+                .with("params", body.raw("params"));
     }
 
-    /** Returns the index parameters by name. For older servers, the client also sends {@code n_clusters} outside {@code params}. */
+    /**
+     * Returns the index parameters by name. For older servers, the client also sends {@code
+     * n_clusters} outside {@code params}.
+     */
     private static Map<String, @Nullable Object> requestedParameters(JsonObject body) {
         var requested = new HashMap<String, @Nullable Object>();
         int clusters = body.nonNegativeInt("n_clusters", 0);
@@ -52,7 +73,8 @@ final class IndexController {
 
     private static boolean knownFamily(String text) {
         String family = text.strip().toUpperCase(Locale.ROOT).split("-", 2)[0];
-        return Arrays.stream(IndexMode.Family.values()).anyMatch(known -> known.name().equals(family));
+        return Arrays.stream(IndexMode.Family.values())
+                .anyMatch(known -> known.name().equals(family));
     }
 
     @PostMapping("/remove_index")

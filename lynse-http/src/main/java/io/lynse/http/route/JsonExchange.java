@@ -7,9 +7,10 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.ReadContext;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
 import org.springframework.web.bind.support.WebDataBinderFactory;
@@ -18,9 +19,15 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
+import java.io.IOException;
+
 /**
- * Resolves controller arguments and writes controller results. All routes, including the fast-path servlets, therefore share one parser, one writer and the same error messages.
- * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link RequestMemory}, {@link IdempotencyKey} or {@link ReadContext}, and returns an {@link Envelope}. The read context must be declared after the body, which may contain its options.
+ * Resolves controller arguments and writes controller results. All routes, including the fast-path
+ * servlets, therefore share one parser, one writer and the same error messages.
+ *
+ * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link
+ * RequestMemory}, {@link IdempotencyKey} or {@link ReadContext}, and returns an {@link Envelope}.
+ * The read context must be declared after the body, which may contain its options.
  */
 final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethodReturnValueHandler {
 
@@ -33,22 +40,41 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
     @Override
     public boolean supportsParameter(MethodParameter parameter) {
         Class<?> type = parameter.getParameterType();
-        return type == JsonObject.class || type == QueryParameters.class || type == Deadline.class || type == RequestMemory.class
-                || type == IdempotencyKey.class || type == ReadContext.class;
+        return type == JsonObject.class
+                || type == QueryParameters.class
+                || type == Deadline.class
+                || type == RequestMemory.class
+                || type == IdempotencyKey.class
+                || type == ReadContext.class;
     }
 
     @Override
-    public @Nullable Object resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer model, NativeWebRequest web,
-            @Nullable WebDataBinderFactory binders) throws IOException {
+    public @Nullable Object resolveArgument(
+            MethodParameter parameter,
+            @Nullable ModelAndViewContainer model,
+            NativeWebRequest web,
+            @Nullable WebDataBinderFactory binders)
+            throws IOException {
         Class<?> type = parameter.getParameterType();
         if (type == Deadline.class) return context.deadline();
         HttpServletRequest request = request(web);
         if (type == IdempotencyKey.class) return IdempotencyHeader.key(request);
         if (type == RequestMemory.class) return BodyFilter.memory(request);
         if (type == QueryParameters.class) return new QueryParameters(request.getQueryString());
-        if (type == ReadContext.class) return store(request, ReadOptions.of(request, (JsonObject) request.getAttribute(JsonObject.class.getName())));
+        if (type == ReadContext.class) {
+            return store(
+                    request,
+                    ReadOptions.of(
+                            request,
+                            (JsonObject) request.getAttribute(JsonObject.class.getName())));
+        }
         FastPathServlet.requireJson(request.getContentType());
-        return store(request, JsonObject.read(request.getInputStream(), request.getContentLengthLong(), BodyFilter.memory(request)));
+        return store(
+                request,
+                JsonObject.read(
+                        request.getInputStream(),
+                        request.getContentLengthLong(),
+                        BodyFilter.memory(request)));
     }
 
     /** Stores an argument in the request, for later arguments and for the response. */
@@ -63,12 +89,22 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
     }
 
     @Override
-    public void handleReturnValue(@Nullable Object value, MethodParameter type, ModelAndViewContainer model, NativeWebRequest web) throws IOException {
-        if (!(value instanceof Envelope envelope)) throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
+    public void handleReturnValue(
+            @Nullable Object value,
+            MethodParameter type,
+            ModelAndViewContainer model,
+            NativeWebRequest web)
+            throws IOException {
+        if (!(value instanceof Envelope envelope)) {
+            throw new IllegalStateException(type.getMethod() + " did not return an Envelope");
+        }
         model.setRequestHandled(true);
         HttpServletResponse response = web.getNativeResponse(HttpServletResponse.class);
         if (response == null) throw new IllegalStateException("no servlet response");
-        if (request(web).getAttribute(ReadContext.class.getName()) instanceof ReadContext readContext) ReadOptions.setUnconfirmedHeader(readContext, response);
+        if (request(web).getAttribute(ReadContext.class.getName())
+                instanceof ReadContext readContext) {
+            ReadOptions.setUnconfirmedHeader(readContext, response);
+        }
         envelope.send(response, 512);
     }
 

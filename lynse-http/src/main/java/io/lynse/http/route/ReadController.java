@@ -15,15 +15,18 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.field.Fields;
+
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The routes that read stored rows, including rows with a tombstone. */
 @Controller
@@ -41,17 +44,33 @@ final class ReadController {
     }
 
     @PostMapping("/query")
-    Envelope query(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope query(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         boolean idsOnly = body.flag("return_ids_only", false);
         Rows rows = readRows(name, selection(body), false, !idsOnly, memory, readContext, deadline);
-        return Envelope.of(name).with("result", idsOnly ? rows.ids() : (JsonOut.Part) out -> writeRecords(rows, out));
+        return Envelope.of(name)
+                .with(
+                        "result",
+                        idsOnly ? rows.ids() : (JsonOut.Part) out -> writeRecords(rows, out));
     }
 
     @PostMapping("/query_vectors")
-    Envelope queryVectors(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope queryVectors(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("result", triple(readRows(name, selection(body), true, true, memory, readContext, deadline)));
+        return Envelope.of(name)
+                .with(
+                        "result",
+                        triple(
+                                readRows(
+                                        name,
+                                        selection(body),
+                                        true,
+                                        true,
+                                        memory,
+                                        readContext,
+                                        deadline)));
     }
 
     private RowSelection selection(JsonObject body) {
@@ -63,13 +82,17 @@ final class ReadController {
         return new RowSelection.ById(ids);
     }
 
-    /** Writes each row's fields, with the row id under {@code id}. The id replaces any field of that name. */
+    /**
+     * Writes each row's fields, with the row id under {@code id}. The id replaces any field of that
+     * name.
+     */
     private static void writeRecords(Rows rows, JsonOut out) {
         out.raw("[");
         for (int row = 0; row < rows.size(); row++) {
             if (row > 0) out.raw(",");
             Fields fields = rows.fields().get(row);
-            Map<String, @Nullable Object> record = fields == null ? new LinkedHashMap<>() : fields.toMap();
+            Map<String, @Nullable Object> record =
+                    fields == null ? new LinkedHashMap<>() : fields.toMap();
             record.put("id", rows.ids().get(row));
             out.object(record);
         }
@@ -78,15 +101,30 @@ final class ReadController {
 
     /** Returns the vectors, ids and fields as three lists of equal length. */
     private static List<Object> triple(Rows rows) {
-        return List.of(rows.vectors(), rows.ids(), (JsonOut.Part) out -> out.fields(rows.fields(), rows.size()));
+        return List.of(
+                rows.vectors(),
+                rows.ids(),
+                (JsonOut.Part) out -> out.fields(rows.fields(), rows.size()));
     }
 
     @PostMapping("/read_by_only_id")
-    Envelope readById(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope readById(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         body.require("id");
         var selection = new RowSelection.ById(requestedIds(body));
-        return Envelope.of(name).with("item", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
+        return Envelope.of(name)
+                .with(
+                        "item",
+                        triple(
+                                readRows(
+                                        name,
+                                        selection,
+                                        true,
+                                        true,
+                                        memory,
+                                        readContext,
+                                        deadline)));
     }
 
     /** Parses {@code id}, which is one id or a list of ids. */
@@ -99,46 +137,119 @@ final class ReadController {
         }
         RowId id = JsonObject.id(rawId);
         if (id != null) return Ids.of(List.of(id));
-        throw RouteContext.invalid("id", rawId instanceof Number ? "Invalid argument: id must be a non-negative integer or string"
-                : "Invalid argument: id must be a string/int ID or a list of string/int IDs");
+        throw RouteContext.invalid(
+                "id",
+                rawId instanceof Number
+                        ? "Invalid argument: id must be a non-negative integer or string"
+                        : "Invalid argument: id must be a string/int ID or a list of string/int"
+                                + " IDs");
     }
 
     @PostMapping("/head")
-    Envelope head(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope head(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        var selection = new RowSelection.Head(context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
-        return Envelope.of(name).with("head", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
+        var selection =
+                new RowSelection.Head(
+                        context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
+        return Envelope.of(name)
+                .with(
+                        "head",
+                        triple(
+                                readRows(
+                                        name,
+                                        selection,
+                                        true,
+                                        true,
+                                        memory,
+                                        readContext,
+                                        deadline)));
     }
 
     @PostMapping("/tail")
-    Envelope tail(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope tail(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        var selection = new RowSelection.Tail(context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
-        return Envelope.of(name).with("tail", triple(readRows(name, selection, true, true, memory, readContext, deadline)));
+        var selection =
+                new RowSelection.Tail(
+                        context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
+        return Envelope.of(name)
+                .with(
+                        "tail",
+                        triple(
+                                readRows(
+                                        name,
+                                        selection,
+                                        true,
+                                        true,
+                                        memory,
+                                        readContext,
+                                        deadline)));
     }
 
     @GetMapping("/head_binary")
-    void headBinary(QueryParameters parameters, RequestMemory memory, ReadContext readContext, Deadline deadline, HttpServletResponse response) throws IOException {
+    void headBinary(
+            QueryParameters parameters,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline,
+            HttpServletResponse response)
+            throws IOException {
         CollectionName name = parameters.collection();
-        var selection = new RowSelection.Head(context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
+        var selection =
+                new RowSelection.Head(
+                        context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
         ReadOptions.setUnconfirmedHeader(readContext, response);
-        ResponseLimit.countHeap(memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
-        BinaryResponse.rows(rows, FastPathServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
+        ResponseLimit.countHeap(
+                memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
+        BinaryResponse.rows(
+                        rows,
+                        FastPathServlet.binaryOut(
+                                response, 64 + rows.size() * rows.vectors().rowBytes()))
+                .finish(response);
     }
 
     @GetMapping("/tail_binary")
-    void tailBinary(QueryParameters parameters, RequestMemory memory, ReadContext readContext, Deadline deadline, HttpServletResponse response) throws IOException {
+    void tailBinary(
+            QueryParameters parameters,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline,
+            HttpServletResponse response)
+            throws IOException {
         CollectionName name = parameters.collection();
-        var selection = new RowSelection.Tail(context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
+        var selection =
+                new RowSelection.Tail(
+                        context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
         ReadOptions.setUnconfirmedHeader(readContext, response);
-        ResponseLimit.countHeap(memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
-        BinaryResponse.rows(rows, FastPathServlet.binaryOut(response, 64 + rows.size() * rows.vectors().rowBytes())).finish(response);
+        ResponseLimit.countHeap(
+                memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
+        BinaryResponse.rows(
+                        rows,
+                        FastPathServlet.binaryOut(
+                                response, 64 + rows.size() * rows.vectors().rowBytes()))
+                .finish(response);
     }
 
-    private Rows readRows(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields,
-            RequestMemory memory, ReadContext readContext, Deadline deadline) {
-        return ResponseLimit.check(() -> reads.read(name, selection, withVectors, withFields, memory, readContext, deadline));
+    private Rows readRows(
+            CollectionName name,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline) {
+        return ResponseLimit.check(
+                () ->
+                        reads.read(
+                                name,
+                                selection,
+                                withVectors,
+                                withFields,
+                                memory,
+                                readContext,
+                                deadline));
     }
 }

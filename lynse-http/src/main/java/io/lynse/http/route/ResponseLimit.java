@@ -4,11 +4,13 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.RequestMemory;
+
 import java.util.function.Supplier;
 
 /**
- * Reports a memory limit that is exceeded while a read runs as a response that is too large. The request has been
- * parsed by then. The translation is done here so that it also covers the errors that shards send to a coordinator.
+ * Reports a memory limit that is exceeded while a read runs as a response that is too large. The
+ * request has been parsed by then. The translation is done here so that it also covers the errors
+ * that shards send to a coordinator.
  */
 final class ResponseLimit {
 
@@ -33,9 +35,17 @@ final class ResponseLimit {
     }
 
     private static RuntimeException translate(LynseException failure) {
-        if (!(failure.error() instanceof LynseError.PayloadTooLarge(long bytes, long limit))) return failure;
-        return new HttpRejection(413, "response_too_large", "The response is too large: producing it takes at least "
-                + bytes + " bytes, and the limit is " + limit + " bytes. Lower k or n, send fewer queries or ids,"
-                + " use a shorter or more selective filter, or leave out the fields.");
+        if (!(failure.error() instanceof LynseError.PayloadTooLarge(long bytes, long limit))) {
+            return failure;
+        }
+        return new HttpRejection(
+                413,
+                "response_too_large",
+                "The response is too large: producing it takes at least "
+                        + bytes
+                        + " bytes, and the limit is "
+                        + limit
+                        + " bytes. Lower k or n, send fewer queries or ids,"
+                        + " use a shorter or more selective filter, or leave out the fields.");
     }
 }

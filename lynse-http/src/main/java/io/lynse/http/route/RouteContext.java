@@ -5,11 +5,13 @@ import io.lynse.error.LynseException;
 import io.lynse.http.limit.Limits;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
-import java.time.Duration;
-import java.util.function.Supplier;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * The dependencies and settings that all routes share.
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * @param slowQuery searches that take longer are logged; zero disables this
  * @param auditing whether changes to databases and collections are logged
  */
-public record RouteContext(Limits limits, Duration requestTimeout, Duration slowQuery, boolean auditing) {
+public record RouteContext(
+        Limits limits, Duration requestTimeout, Duration slowQuery, boolean auditing) {
 
     private static final Logger log = LoggerFactory.getLogger(RouteContext.class);
 
@@ -29,7 +32,11 @@ public record RouteContext(Limits limits, Duration requestTimeout, Duration slow
     /** Writes an audit log entry for a change, if auditing is enabled. */
     void audit(String action, String database, @Nullable String collection) {
         if (!auditing) return;
-        log.atInfo().addKeyValue("action", action).addKeyValue("database", database).addKeyValue("collection", collection).log("audit");
+        log.atInfo()
+                .addKeyValue("action", action)
+                .addKeyValue("database", database)
+                .addKeyValue("collection", collection)
+                .log("audit");
     }
 
     void audit(String action, CollectionName name) {
@@ -43,8 +50,13 @@ public record RouteContext(Limits limits, Duration requestTimeout, Duration slow
         T result = search.get();
         long nanos = System.nanoTime() - start;
         if (nanos > slowQuery.toNanos()) {
-            log.atWarn().addKeyValue("route", route).addKeyValue("database", name.database()).addKeyValue("collection", name.collection())
-                    .addKeyValue("k", k).addKeyValue("millis", nanos / 1_000_000).log("slow_query");
+            log.atWarn()
+                    .addKeyValue("route", route)
+                    .addKeyValue("database", name.database())
+                    .addKeyValue("collection", name.collection())
+                    .addKeyValue("k", k)
+                    .addKeyValue("millis", nanos / 1_000_000)
+                    .log("slow_query");
         }
         return result;
     }

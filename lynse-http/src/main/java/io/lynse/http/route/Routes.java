@@ -1,11 +1,9 @@
 package io.lynse.http.route;
 
 import io.lynse.http.backend.Backend;
+
 import jakarta.servlet.http.HttpServlet;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
@@ -17,14 +15,30 @@ import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** Registers all endpoints, and gives each of them the part of the {@link Backend} that it uses. */
 @Configuration(proxyBeanMethods = false)
 @Import(UnsupportedRoutesController.class)
 public class Routes {
 
     /** The exact paths of the fast-path routes. */
-    public static final List<String> FAST_PATHS = List.of("/search", "/search_binary", "/batch_search", "/batch_search_binary", "/add", "/upsert",
-            "/add_records_binary", "/upsert_records_binary", "/add_binary_ids", "/upsert_binary", "/bulk_add_binary");
+    public static final List<String> FAST_PATHS =
+            List.of(
+                    "/search",
+                    "/search_binary",
+                    "/batch_search",
+                    "/batch_search_binary",
+                    "/add",
+                    "/upsert",
+                    "/add_records_binary",
+                    "/upsert_records_binary",
+                    "/add_binary_ids",
+                    "/upsert_binary",
+                    "/bulk_add_binary");
 
     @Bean
     DatabaseController databaseController(RouteContext routeContext, Backend backend) {
@@ -33,7 +47,8 @@ public class Routes {
 
     @Bean
     CollectionController collectionController(RouteContext routeContext, Backend backend) {
-        return new CollectionController(routeContext, backend.catalog(), backend.reads(), backend.maintenance());
+        return new CollectionController(
+                routeContext, backend.catalog(), backend.reads(), backend.maintenance());
     }
 
     @Bean
@@ -48,7 +63,12 @@ public class Routes {
 
     @Bean
     TombstoneController markController(RouteContext routeContext, Backend backend) {
-        return new TombstoneController(routeContext, backend.catalog(), backend.writes(), backend.reads(), backend.maintenance());
+        return new TombstoneController(
+                routeContext,
+                backend.catalog(),
+                backend.writes(),
+                backend.reads(),
+                backend.maintenance());
     }
 
     @Bean
@@ -68,10 +88,16 @@ public class Routes {
 
     @Bean
     ServletContextInitializer fastPathServlets(RouteContext routeContext, Backend backend) {
-        Map<String, HttpServlet> servlets = new LinkedHashMap<>(new SearchServlets(backend.catalog(), backend.search()).all(routeContext));
+        Map<String, HttpServlet> servlets =
+                new LinkedHashMap<>(
+                        new SearchServlets(backend.catalog(), backend.search()).all(routeContext));
         servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(routeContext));
-        if (!servlets.keySet().equals(java.util.Set.copyOf(FAST_PATHS))) throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
-        return context -> servlets.forEach((path, servlet) -> context.addServlet(path, servlet).addMapping(path));
+        if (!servlets.keySet().equals(java.util.Set.copyOf(FAST_PATHS))) {
+            throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
+        }
+        return context ->
+                servlets.forEach(
+                        (path, servlet) -> context.addServlet(path, servlet).addMapping(path));
     }
 
     @Bean

@@ -15,12 +15,14 @@ import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
 import io.lynse.model.index.IndexMode;
-import java.util.List;
-import java.util.OptionalDouble;
-import java.util.TreeMap;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
 
 /** The search routes outside the fast path: range search and profiled search. */
 @Controller
@@ -39,13 +41,36 @@ final class SearchController {
     }
 
     @PostMapping("/search_range")
-    Envelope range(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope range(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         float[] vector = body.vector("vector");
         double threshold = body.real("threshold");
-        int k = context.limits().topK("max_results", body.nonNegativeInt("max_results", MAX_RESULTS_DEFAULT));
-        var query = new Query(vector, new Query.Options(k, false, 0, OptionalDouble.of(threshold)).where(SearchRequest.condition(body.textOrNull("where"))));
-        Hits hits = context.timed("/search_range", name, k, () -> ResponseLimit.check(() -> searches.search(name, query, memory, readContext, deadline))).hits();
+        int k =
+                context.limits()
+                        .topK(
+                                "max_results",
+                                body.nonNegativeInt("max_results", MAX_RESULTS_DEFAULT));
+        var query =
+                new Query(
+                        vector,
+                        new Query.Options(k, false, 0, OptionalDouble.of(threshold))
+                                .where(SearchRequest.condition(body.textOrNull("where"))));
+        Hits hits =
+                context.timed(
+                                "/search_range",
+                                name,
+                                k,
+                                () ->
+                                        ResponseLimit.check(
+                                                () ->
+                                                        searches.search(
+                                                                name,
+                                                                query,
+                                                                memory,
+                                                                readContext,
+                                                                deadline)))
+                        .hits();
         var result = new TreeMap<String, @Nullable Object>();
         result.put("ids", hits.ids());
         result.put("distances", hits.scores());
@@ -53,21 +78,39 @@ final class SearchController {
     }
 
     @PostMapping("/search_profile")
-    Envelope profile(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope profile(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
         float[] vector = body.vector("vector");
         Condition where = SearchRequest.condition(body.textOrNull("where"));
-        Query.Options options = new Query.Options(context.limits().topK("k", body.nonNegativeInt("k", SearchRequest.K_DEFAULT)),
-                body.flag("return_fields", false), body.nonNegativeInt("nprobe", SearchRequest.BEAM_DEFAULT)).where(where);
+        Query.Options options =
+                new Query.Options(
+                                context.limits()
+                                        .topK(
+                                                "k",
+                                                body.nonNegativeInt("k", SearchRequest.K_DEFAULT)),
+                                body.flag("return_fields", false),
+                                body.nonNegativeInt("nprobe", SearchRequest.BEAM_DEFAULT))
+                        .where(where);
         long start = System.nanoTime();
         CollectionStats stats = reads.stats(name, false, readContext, deadline);
         long statsDone = System.nanoTime();
         Integer matches = where == null ? null : count(name, where, memory, readContext, deadline);
         long countDone = System.nanoTime();
-        Hits hits = ResponseLimit.check(() -> searches.search(name, new Query(vector, options), memory, readContext, deadline)).hits();
+        Hits hits =
+                ResponseLimit.check(
+                                () ->
+                                        searches.search(
+                                                name,
+                                                new Query(vector, options),
+                                                memory,
+                                                readContext,
+                                                deadline))
+                        .hits();
         long searchDone = System.nanoTime();
 
-        IndexMode mode = stats.info().indexMode() == null ? IndexMode.DEFAULT : stats.info().indexMode();
+        IndexMode mode =
+                stats.info().indexMode() == null ? IndexMode.DEFAULT : stats.info().indexMode();
         var items = new TreeMap<String, @Nullable Object>();
         items.put("k", options.k());
         items.put("ids", hits.ids());
@@ -83,31 +126,57 @@ final class SearchController {
         return Envelope.of(name).with("items", items).with("profile", profile);
     }
 
-    /** Returns the number of rows that match the filter, or null if their ids exceed the memory budget. */
-    private @Nullable Integer count(CollectionName name, Condition where, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    /**
+     * Returns the number of rows that match the filter, or null if their ids exceed the memory
+     * budget.
+     */
+    private @Nullable Integer count(
+            CollectionName name,
+            Condition where,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline) {
         try {
-            return reads.read(name, new RowSelection.Where(where), false, false, memory, readContext, deadline).size();
+            return reads.read(
+                            name,
+                            new RowSelection.Where(where),
+                            false,
+                            false,
+                            memory,
+                            readContext,
+                            deadline)
+                    .size();
         } catch (LynseException failed) {
-            if (failed.error() instanceof LynseError.PayloadTooLarge || failed.error() instanceof LynseError.Overloaded) return null;
+            if (failed.error() instanceof LynseError.PayloadTooLarge
+                    || failed.error() instanceof LynseError.Overloaded) {
+                return null;
+            }
             throw failed;
         }
     }
 
     /**
-     * Builds the profile with LynseDB's terms: {@code ann_index} for a graph search, and {@code flat_mmap} for an exact scan of the live rows, which all other modes currently use. The rows visited by a graph search are not counted.
+     * Builds the profile with LynseDB's terms: {@code ann_index} for a graph search, and {@code
+     * flat_mmap} for an exact scan of the live rows, which all other modes currently use. The rows
+     * visited by a graph search are not counted.
      *
-     * @param matches the number of rows that match the filter, including deleted rows; null if there is no filter or they were not counted
+     * @param matches the number of rows that match the filter, including deleted rows; null if
+     *     there is no filter or they were not counted
      */
-    private static TreeMap<String, @Nullable Object> profile(CollectionStats stats, Hits hits, boolean filtered, @Nullable Integer matches) {
+    private static TreeMap<String, @Nullable Object> profile(
+            CollectionStats stats, Hits hits, boolean filtered, @Nullable Integer matches) {
         var profile = new TreeMap<String, @Nullable Object>();
         profile.put("query_kind", "vector");
         profile.put("vector_field", "default");
         IndexMode mode = stats.info().indexMode();
         boolean usedGraph = mode != null && mode.usesGraph();
-        profile.put("index_path", usedGraph ? "ann_index" : filtered ? "flat_mmap_filtered" : "flat_mmap");
+        profile.put(
+                "index_path",
+                usedGraph ? "ann_index" : filtered ? "flat_mmap_filtered" : "flat_mmap");
         profile.put("total_vectors", stats.rows());
         profile.put("filter_matches", matches);
-        profile.put("scanned_vectors", usedGraph ? null : filtered ? matches : (Object) stats.live());
+        profile.put(
+                "scanned_vectors", usedGraph ? null : filtered ? matches : (Object) stats.live());
         profile.put("result_count", hits.size());
         return profile;
     }

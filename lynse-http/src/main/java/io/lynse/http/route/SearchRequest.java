@@ -8,8 +8,10 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
-import java.nio.ByteBuffer;
+
 import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
 
 /**
  * One vector search, parsed from a JSON or binary request.
@@ -54,9 +56,14 @@ record SearchRequest(CollectionName name, Query query, double rounding, ReadCont
         if (database == null) throw json.missing("database_name");
         if (collection == null) throw json.missing("collection_name");
         if (vector == null) throw json.missing("vector");
-        Query.Options options = new Query.Options(limits.topK("k", k), withFields, beam).where(where);
+        Query.Options options =
+                new Query.Options(limits.topK("k", k), withFields, beam).where(where);
         ReadContext readContext = ReadOptions.of(parameters, consistency, from);
-        return new SearchRequest(new CollectionName(database, collection), new Query(vector, options), rounding(approx, eps), readContext);
+        return new SearchRequest(
+                new CollectionName(database, collection),
+                new Query(vector, options),
+                rounding(approx, eps),
+                readContext);
     }
 
     static SearchRequest read(QueryParameters parameters, ByteBuffer body, Limits limits) {
@@ -64,25 +71,38 @@ record SearchRequest(CollectionName name, Query query, double rounding, ReadCont
         int dimension = parameters.nonNegativeInt("dim");
         Query.Options options = options(parameters, limits);
         requireDefaultField(parameters.textOrNull("vector_field"));
-        double rounding = rounding(parameters.flag("approx", false), parameters.real("eps", EPS_DEFAULT));
-        float[] vector = BinaryRequest.vectors(body, "dim", 1, dimension, BinaryRequest.encoding(parameters)).row(0);
-        return new SearchRequest(name, new Query(vector, options), rounding, ReadOptions.of(parameters, null, null));
+        double rounding =
+                rounding(parameters.flag("approx", false), parameters.real("eps", EPS_DEFAULT));
+        float[] vector =
+                BinaryRequest.vectors(body, "dim", 1, dimension, BinaryRequest.encoding(parameters))
+                        .row(0);
+        return new SearchRequest(
+                name, new Query(vector, options), rounding, ReadOptions.of(parameters, null, null));
     }
 
     /** Parses the options that single and batch searches share. */
     static Query.Options options(QueryParameters parameters, Limits limits) {
-        return new Query.Options(limits.topK("k", parameters.nonNegativeInt("k", K_DEFAULT)),
-                parameters.flag("return_fields", false), parameters.nonNegativeInt("nprobe", BEAM_DEFAULT)).where(condition(parameters.textOrNull("where")));
+        return new Query.Options(
+                        limits.topK("k", parameters.nonNegativeInt("k", K_DEFAULT)),
+                        parameters.flag("return_fields", false),
+                        parameters.nonNegativeInt("nprobe", BEAM_DEFAULT))
+                .where(condition(parameters.textOrNull("where")));
     }
 
     static @Nullable Condition condition(@Nullable String where) {
         return where == null ? null : new Condition(where);
     }
 
-    /** Rejects any vector field except the default one. Named vector fields are not supported yet. */
+    /**
+     * Rejects any vector field except the default one. Named vector fields are not supported yet.
+     */
     static void requireDefaultField(@Nullable String field) {
         if (field == null || field.equals("default")) return;
-        throw RouteContext.invalid("vector_field", "Invalid argument: vector field '" + field + "' does not exist (not supported yet: named vector fields)");
+        throw RouteContext.invalid(
+                "vector_field",
+                "Invalid argument: vector field '"
+                        + field
+                        + "' does not exist (not supported yet: named vector fields)");
     }
 
     private static double rounding(boolean approx, double eps) {

@@ -12,6 +12,7 @@ import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowSelection;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -26,7 +27,12 @@ final class TombstoneController {
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
 
-    TombstoneController(RouteContext context, CatalogOperations catalog, WriteOperations writes, ReadOperations reads, MaintenanceOperations maintenance) {
+    TombstoneController(
+            RouteContext context,
+            CatalogOperations catalog,
+            WriteOperations writes,
+            ReadOperations reads,
+            MaintenanceOperations maintenance) {
         this.context = context;
         this.catalog = catalog;
         this.writes = writes;
@@ -44,19 +50,38 @@ final class TombstoneController {
         return setTombstones(body, false, key, deadline);
     }
 
-    private Envelope setTombstones(JsonObject body, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    private Envelope setTombstones(
+            JsonObject body, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
         CollectionName name = body.collection();
         Ids ids = body.ids("ids");
         context.limits().batch("ids", ids.size());
-        if (ids.size() == 0) catalog.describeCollection(name); // an empty request still fails if the collection does not exist
-        else writes.setDeleted(name, ids, deleted, key, deadline);
+        // An empty request still fails if the collection does not exist.
+        if (ids.size() == 0) {
+            catalog.describeCollection(name);
+        } else {
+            writes.setDeleted(name, ids, deleted, key, deadline);
+        }
         return Envelope.of(name).with("status", "ok");
     }
 
     @PostMapping("/list_deleted_ids")
-    Envelope deleted(JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
+    Envelope deleted(
+            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name).with("ids", ResponseLimit.check(() -> reads.read(name, new RowSelection.Deleted(), false, false, memory, readContext, deadline)).ids());
+        return Envelope.of(name)
+                .with(
+                        "ids",
+                        ResponseLimit.check(
+                                        () ->
+                                                reads.read(
+                                                        name,
+                                                        new RowSelection.Deleted(),
+                                                        false,
+                                                        false,
+                                                        memory,
+                                                        readContext,
+                                                        deadline))
+                                .ids());
     }
 
     @PostMapping("/compact")

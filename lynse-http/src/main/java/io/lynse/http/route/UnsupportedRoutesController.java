@@ -2,14 +2,20 @@ package io.lynse.http.route;
 
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** The documented routes whose feature is not implemented yet. Each returns a 400 that names the feature. */
+import java.io.IOException;
+
+/**
+ * The documented routes whose feature is not implemented yet. Each returns a 400 that names the
+ * feature.
+ */
 @Controller
 final class UnsupportedRoutesController {
 
@@ -28,12 +34,22 @@ final class UnsupportedRoutesController {
         reject(request, response, "hybrid search");
     }
 
-    @PostMapping({"/create_vector_field", "/add_named_vectors", "/build_vector_field_index", "/remove_vector_field_index"})
+    @PostMapping({
+        "/create_vector_field",
+        "/add_named_vectors",
+        "/build_vector_field_index",
+        "/remove_vector_field_index"
+    })
     void vectorFields(HttpServletRequest request, HttpServletResponse response) throws IOException {
         reject(request, response, "named vector fields");
     }
 
-    @PostMapping({"/snapshot_database", "/restore_database", "/snapshot_collection", "/restore_collection"})
+    @PostMapping({
+        "/snapshot_database",
+        "/restore_database",
+        "/snapshot_collection",
+        "/restore_collection"
+    })
     void snapshots(HttpServletRequest request, HttpServletResponse response) throws IOException {
         reject(request, response, "snapshots");
     }
@@ -53,7 +69,9 @@ final class UnsupportedRoutesController {
         reject(request, response, "blobs");
     }
 
-    private static void reject(HttpServletRequest request, HttpServletResponse response, String feature) throws IOException {
+    private static void reject(
+            HttpServletRequest request, HttpServletResponse response, String feature)
+            throws IOException {
         HttpErrors.error(request, response, new LynseError.Unsupported(feature));
     }
 }

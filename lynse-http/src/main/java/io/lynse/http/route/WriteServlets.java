@@ -15,8 +15,10 @@ import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+
 import java.io.IOException;
 import java.util.Map;
 
@@ -32,10 +34,21 @@ final class WriteServlets {
     }
 
     Map<String, FastPathServlet> all(RouteContext routeContext) {
-        return Map.of("/add", new Json(routeContext, WriteKind.ADD), "/upsert", new Json(routeContext, WriteKind.UPSERT),
-                "/add_records_binary", new Records(routeContext, WriteKind.ADD, true), "/upsert_records_binary", new Records(routeContext, WriteKind.UPSERT, true),
-                "/add_binary_ids", new Records(routeContext, WriteKind.ADD, false), "/upsert_binary", new Records(routeContext, WriteKind.UPSERT, false),
-                "/bulk_add_binary", new Bulk(routeContext));
+        return Map.of(
+                "/add",
+                new Json(routeContext, WriteKind.ADD),
+                "/upsert",
+                new Json(routeContext, WriteKind.UPSERT),
+                "/add_records_binary",
+                new Records(routeContext, WriteKind.ADD, true),
+                "/upsert_records_binary",
+                new Records(routeContext, WriteKind.UPSERT, true),
+                "/add_binary_ids",
+                new Records(routeContext, WriteKind.ADD, false),
+                "/upsert_binary",
+                new Records(routeContext, WriteKind.UPSERT, false),
+                "/bulk_add_binary",
+                new Bulk(routeContext));
     }
 
     private final class Json extends FastPathServlet {
@@ -47,7 +60,8 @@ final class WriteServlets {
         }
 
         @Override
-        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline)
+                throws IOException {
             JsonReader json = json(request);
             String database = null;
             String collection = null;
@@ -59,7 +73,10 @@ final class WriteServlets {
                     case "database_name" -> database = json.text();
                     case "collection_name" -> collection = json.text();
                     case "ids" -> ids = json.ids();
-                    case "vectors" -> vectors = json.vectors("all vectors in a batch must have the same dimension");
+                    case "vectors" ->
+                            vectors =
+                                    json.vectors(
+                                            "all vectors in a batch must have the same dimension");
                     case "fields" -> fields = json.fields();
                     default -> json.skip();
                 }
@@ -71,10 +88,24 @@ final class WriteServlets {
             var name = new CollectionName(database, collection);
             routeContext().limits().batch("ids", ids.size());
             if (ids.size() == 0) throw RouteContext.invalid("ids", "ids cannot be empty");
-            if (vectors.count() == 0) throw RouteContext.invalid("vectors", "vectors cannot be empty");
-            if (ids.size() != vectors.count()) throw RouteContext.invalid("ids", "ids length must match vectors length");
-            if (fields != null && fields.count() != vectors.count()) throw RouteContext.invalid("fields", "fields length must match vectors length");
-            Ids written = write(name, kind, vectors, ids, fields == null ? FieldBlock.NONE : fields.block(), request, deadline);
+            if (vectors.count() == 0) {
+                throw RouteContext.invalid("vectors", "vectors cannot be empty");
+            }
+            if (ids.size() != vectors.count()) {
+                throw RouteContext.invalid("ids", "ids length must match vectors length");
+            }
+            if (fields != null && fields.count() != vectors.count()) {
+                throw RouteContext.invalid("fields", "fields length must match vectors length");
+            }
+            Ids written =
+                    write(
+                            name,
+                            kind,
+                            vectors,
+                            ids,
+                            fields == null ? FieldBlock.NONE : fields.block(),
+                            request,
+                            deadline);
             Envelope.of(name).with("ids", written).send(response, 64 + 12 * written.size());
         }
     }
@@ -95,16 +126,29 @@ final class WriteServlets {
         }
 
         @Override
-        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline)
+                throws IOException {
             QueryParameters parameters = query(request);
             CollectionName name = parameters.collection();
             int dimension = parameters.nonNegativeInt("dim");
-            int count = routeContext().limits().batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
+            int count =
+                    routeContext()
+                            .limits()
+                            .batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
             boolean returnIds = alwaysIds || parameters.flag("return_ids", true);
             ElementType encoding = BinaryRequest.encoding(parameters);
-            BinaryRequest.Items items = BinaryRequest.items(binary(request), count, dimension, encoding, parameters);
+            BinaryRequest.Items items =
+                    BinaryRequest.items(binary(request), count, dimension, encoding, parameters);
             if (count == 0) throw RouteContext.invalid("ids", "ids cannot be empty");
-            Ids written = write(name, kind, items.vectors(), items.ids(), items.fields(), request, deadline);
+            Ids written =
+                    write(
+                            name,
+                            kind,
+                            items.vectors(),
+                            items.ids(),
+                            items.fields(),
+                            request,
+                            deadline);
             sendIds(response, name, written, returnIds);
         }
     }
@@ -115,45 +159,82 @@ final class WriteServlets {
         }
 
         @Override
-        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline) throws IOException {
+        void handle(HttpServletRequest request, HttpServletResponse response, Deadline deadline)
+                throws IOException {
             QueryParameters parameters = query(request);
             CollectionName name = parameters.collection();
             int dimension = parameters.nonNegativeInt("dim");
-            int count = routeContext().limits().batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
+            int count =
+                    routeContext()
+                            .limits()
+                            .batch("n_vectors", parameters.nonNegativeInt("n_vectors"));
             boolean returnIds = parameters.flag("return_ids", false);
-            Vectors vectors = BinaryRequest.vectors(binary(request), "n_vectors", count, dimension, BinaryRequest.encoding(parameters));
+            Vectors vectors =
+                    BinaryRequest.vectors(
+                            binary(request),
+                            "n_vectors",
+                            count,
+                            dimension,
+                            BinaryRequest.encoding(parameters));
             Ids written;
             if (count == 0) {
-                catalog.describeCollection(name); // an empty request still fails if the collection does not exist
+                // An empty request still fails if the collection does not exist.
+                catalog.describeCollection(name);
                 written = Ids.NONE;
             } else {
                 requireComponents(vectors);
-                written = writes.write(name, new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
-                        IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
+                written =
+                        writes.write(
+                                name,
+                                new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
+                                IdempotencyHeader.key(request),
+                                BodyFilter.memory(request),
+                                deadline);
             }
             sendIds(response, name, written, returnIds);
         }
     }
 
-    private Ids write(CollectionName name, WriteKind kind, Vectors vectors, Ids ids, FieldBlock fields,
-            HttpServletRequest request, Deadline deadline) {
+    private Ids write(
+            CollectionName name,
+            WriteKind kind,
+            Vectors vectors,
+            Ids ids,
+            FieldBlock fields,
+            HttpServletRequest request,
+            Deadline deadline) {
         requireComponents(vectors);
         RowId duplicate = DuplicateIds.find(ids);
         if (duplicate != null) {
             String prefix = kind == WriteKind.ADD ? "duplicate external id " : "duplicate id ";
-            throw RouteContext.invalid("ids", "Invalid argument: " + prefix + duplicate + " within the same insert batch");
+            throw RouteContext.invalid(
+                    "ids",
+                    "Invalid argument: " + prefix + duplicate + " within the same insert batch");
         }
-        return writes.write(name, new RowBatch(kind, vectors, ids, fields), IdempotencyHeader.key(request), BodyFilter.memory(request), deadline);
+        return writes.write(
+                name,
+                new RowBatch(kind, vectors, ids, fields),
+                IdempotencyHeader.key(request),
+                BodyFilter.memory(request),
+                deadline);
     }
 
     private static void requireComponents(Vectors vectors) {
-        if (vectors.dimension() == 0) throw RouteContext.invalid("vectors", "Invalid argument: vectors must have at least one component");
+        if (vectors.dimension() == 0) {
+            throw RouteContext.invalid(
+                    "vectors", "Invalid argument: vectors must have at least one component");
+        }
     }
 
-    private static void sendIds(HttpServletResponse response, CollectionName name, Ids written, boolean returnIds) throws IOException {
+    private static void sendIds(
+            HttpServletResponse response, CollectionName name, Ids written, boolean returnIds)
+            throws IOException {
         Envelope envelope = Envelope.of(name);
-        if (returnIds) envelope.with("ids", written);
-        else envelope.with("n_vectors", written.size());
+        if (returnIds) {
+            envelope.with("ids", written);
+        } else {
+            envelope.with("n_vectors", written.size());
+        }
         envelope.send(response, 128 + (returnIds ? 12 * written.size() : 0));
     }
 }

@@ -1,4 +1,7 @@
-/** The HTTP routes. Fast-path routes are servlets on exact paths. All others are controllers, one per subject. */
+/**
+ * The HTTP routes. Fast-path routes are servlets on exact paths. All others are controllers, one
+ * per subject.
+ */
 @NullMarked
 package io.lynse.http.route;
 

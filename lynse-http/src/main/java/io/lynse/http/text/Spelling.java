@@ -9,13 +9,21 @@ public final class Spelling {
 
     private Spelling() {}
 
-    /** Returns {@code " (did you mean 'NAME'?)"} for the closest known name, or an empty string if none is close. */
+    /**
+     * Returns {@code " (did you mean 'NAME'?)"} for the closest known name, or an empty string if
+     * none is close.
+     */
     public static String suggestion(String unknown, Collection<String> known) {
         String typed = normalize(unknown);
         int editsMax = Math.clamp(typed.length() / 3, 1, 3);
         return known.stream()
-                .filter(name -> distance(typed, normalize(name)) <= editsMax || sharesPrefix(typed, normalize(name)))
-                .min(Comparator.<String>comparingInt(name -> distance(typed, normalize(name))).thenComparing(n -> n))
+                .filter(
+                        name ->
+                                distance(typed, normalize(name)) <= editsMax
+                                        || sharesPrefix(typed, normalize(name)))
+                .min(
+                        Comparator.<String>comparingInt(name -> distance(typed, normalize(name)))
+                                .thenComparing(n -> n))
                 .map(name -> " (did you mean '" + name + "'?)")
                 .orElse("");
     }
@@ -30,16 +38,24 @@ public final class Spelling {
         return Math.min(a.length(), b.length()) >= 4 && (a.startsWith(b) || b.startsWith(a));
     }
 
-    /** Computes the optimal string alignment distance: Levenshtein, with a swap of two neighbours as one edit. */
+    /**
+     * Computes the optimal string alignment distance: Levenshtein, with a swap of two neighbours as
+     * one edit.
+     */
     private static int distance(String a, String b) {
         int[][] edits = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) edits[i][0] = i;
         for (int j = 0; j <= b.length(); j++) edits[0][j] = j;
         for (int i = 1; i <= a.length(); i++) {
             for (int j = 1; j <= b.length(); j++) {
-                int substitution = edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                edits[i][j] = Math.min(substitution, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
+                int substitution =
+                        edits[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                edits[i][j] =
+                        Math.min(substitution, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
+                if (i > 1
+                        && j > 1
+                        && a.charAt(i - 1) == b.charAt(j - 2)
+                        && a.charAt(i - 2) == b.charAt(j - 1)) {
                     edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
                 }
             }

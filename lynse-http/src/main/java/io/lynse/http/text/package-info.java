@@ -1,4 +1,7 @@
-/** Reads text files that users edit: detects their encoding and suggests corrections for misspelt keys. */
+/**
+ * Reads text files that users edit: detects their encoding and suggests corrections for misspelt
+ * keys.
+ */
 @NullMarked
 package io.lynse.http.text;
 

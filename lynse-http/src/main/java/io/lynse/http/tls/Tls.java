@@ -6,9 +6,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import io.lynse.http.text.TextFile;
-import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
-import javax.net.ssl.SSLContext;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
@@ -16,7 +14,16 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleRegistry;
 import org.springframework.boot.ssl.pem.PemContent;
 
-/** The TLS configuration of this process: its own certificate, and the CA certificates with which it verifies other nodes. The files are read once, so a renewed certificate takes effect at the next start. */
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * The TLS configuration of this process: its own certificate, and the CA certificates with which it
+ * verifies other nodes. The files are read once, so a renewed certificate takes effect at the next
+ * start.
+ */
 public final class Tls {
 
     /** No certificate of its own. Peers are verified with the JVM trust store. */
@@ -53,7 +60,12 @@ public final class Tls {
             Throwable rootCause = unusable;
             while (rootCause.getCause() != null) rootCause = rootCause.getCause();
             String detail = rootCause == unusable ? "" : " (" + rootCause.getMessage() + ")";
-            throw new IllegalArgumentException("--tls-certificate, --tls-private-key and --tls-authority must be readable, matching PEM files: " + unusable.getMessage() + detail, unusable);
+            throw new IllegalArgumentException(
+                    "--tls-certificate, --tls-private-key and --tls-authority must be readable,"
+                            + " matching PEM files: "
+                            + unusable.getMessage()
+                            + detail,
+                    unusable);
         }
     }
 
@@ -65,14 +77,19 @@ public final class Tls {
         } catch (TextFile.UnreadableException e) {
             throw new IllegalArgumentException(e.getMessage());
         }
-        // Spring treats any other text as a location, and would print it (possibly a private key) in its error.
+        // Spring treats any other text as a location, and would print it (possibly a private key)
+        // in its error.
         if (!PemContent.isPresentInText(text)) {
-            throw new IllegalArgumentException(file + " is not in PEM format: it has no BEGIN and END lines");
+            throw new IllegalArgumentException(
+                    file + " is not in PEM format: it has no BEGIN and END lines");
         }
         return text;
     }
 
-    /** Returns whether this process has a certificate. If it does, all nodes of the cluster must have one. */
+    /**
+     * Returns whether this process has a certificate. If it does, all nodes of the cluster must
+     * have one.
+     */
     public boolean hasCertificate() {
         return hasCertificate;
     }
@@ -80,13 +97,17 @@ public final class Tls {
     /** Returns the credentials for this process's gRPC port. */
     public ServerCredentials server() {
         if (bundle == null || !hasCertificate) return InsecureServerCredentials.create();
-        return TlsServerCredentials.newBuilder().keyManager(bundle.getManagers().getKeyManagers()).build();
+        return TlsServerCredentials.newBuilder()
+                .keyManager(bundle.getManagers().getKeyManagers())
+                .build();
     }
 
     /** Returns the credentials for connecting to the gRPC port of a node that uses TLS. */
     public ChannelCredentials client() {
         if (bundle == null) return TlsChannelCredentials.create();
-        return TlsChannelCredentials.newBuilder().trustManager(bundle.getManagers().getTrustManagers()).build();
+        return TlsChannelCredentials.newBuilder()
+                .trustManager(bundle.getManagers().getTrustManagers())
+                .build();
     }
 
     /** Returns the context for connecting to the HTTP port of a node that uses TLS. */

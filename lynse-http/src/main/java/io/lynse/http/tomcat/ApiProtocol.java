@@ -1,21 +1,23 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
-import java.time.Duration;
-import java.util.concurrent.locks.Lock;
+
 import org.apache.coyote.Processor;
 import org.apache.coyote.Request;
 import org.apache.coyote.Response;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
+import java.time.Duration;
+import java.util.concurrent.locks.Lock;
+
 /**
- * Tomcat's HTTP/1.1 protocol with {@link LongQueryProcessor} and with connection draining. Tomcat instantiates this
- * class by name.
+ * Tomcat's HTTP/1.1 protocol with {@link LongQueryProcessor} and with connection draining. Tomcat
+ * instantiates this class by name.
  *
- * <p>A graceful shutdown first pauses the connector, and a paused connector drops every request that arrives on a
- * kept-alive connection. A client cannot know whether such a request was executed, so it does not retry. This class
- * drains the connections before the pause takes effect.
+ * <p>A graceful shutdown first pauses the connector, and a paused connector drops every request
+ * that arrives on a kept-alive connection. A client cannot know whether such a request was
+ * executed, so it does not retry. This class drains the connections before the pause takes effect.
  */
 public final class ApiProtocol extends Http11NioProtocol {
 
@@ -31,7 +33,8 @@ public final class ApiProtocol extends Http11NioProtocol {
 
     @Override
     protected Processor createProcessor() {
-        return new LongQueryProcessor(this, new SingleRequestProcessor(this, getAdapter()), queryBudget);
+        return new LongQueryProcessor(
+                this, new SingleRequestProcessor(this, getAdapter()), queryBudget);
     }
 
     @Override
@@ -41,7 +44,8 @@ public final class ApiProtocol extends Http11NioProtocol {
     }
 
     private void drain() {
-        // From here on, new connections are refused, and Tomcat serves new requests with "Connection: close".
+        // From here on, new connections are refused, and Tomcat serves new requests with
+        // "Connection: close".
         closeServerSocketGraceful();
         draining = true;
         getEndpoint().awaitConnectionsClose(drainTimeout.toMillis());
@@ -60,13 +64,16 @@ public final class ApiProtocol extends Http11NioProtocol {
     }
 
     /**
-     * Adds "Connection: close" to the responses of requests that were already running when draining began. This is
-     * the only overridable method that Tomcat calls while it commits a response.
+     * Adds "Connection: close" to the responses of requests that were already running when draining
+     * began. This is the only overridable method that Tomcat calls while it commits a response.
      */
     @Override
     public boolean useCompression(Request request, Response response) {
-        // This header would turn off chunking for a response of unknown length, and so hide a truncated body.
-        if (draining && response.getContentLengthLong() >= 0) response.setHeader("Connection", "close");
+        // This header would turn off chunking for a response of unknown length, and so hide a
+        // truncated body.
+        if (draining && response.getContentLengthLong() >= 0) {
+            response.setHeader("Connection", "close");
+        }
         return super.useCompression(request, response);
     }
 }

@@ -2,35 +2,55 @@ package io.lynse.http.tomcat;
 
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+
 import jakarta.servlet.ServletException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ErrorReportValve;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
 /** Replaces Tomcat's HTML error pages with the API's JSON error body. */
 final class JsonErrorValve extends ErrorReportValve {
 
-    /** The request attribute that holds an {@link HttpRejection} decided before the request was dispatched. */
+    /**
+     * The request attribute that holds an {@link HttpRejection} decided before the request was
+     * dispatched.
+     */
     static final String REJECTION = HttpRejection.class.getName();
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
-        if (request.getAttribute(REJECTION) instanceof HttpRejection rejection) send(response, rejection);
-        else super.invoke(request, response);
+        if (request.getAttribute(REJECTION) instanceof HttpRejection rejection) {
+            send(response, rejection);
+        } else {
+            super.invoke(request, response);
+        }
     }
 
     @Override
     protected void report(Request request, Response response, @Nullable Throwable failure) {
-        if (response.getStatus() < 400 || response.getContentWritten() > 0 || !response.setErrorReported()) return;
+        if (response.getStatus() < 400
+                || response.getContentWritten() > 0
+                || !response.setErrorReported()) {
+            return;
+        }
         var protocol = (ApiProtocol) request.getConnector().getProtocolHandler();
         try {
-            send(response, TomcatErrors.explain(response.getStatus(), response.getMessage(), failure,
-                    request.getCoyoteRequest(), protocol.getMaxHttpRequestHeaderSize()));
+            send(
+                    response,
+                    TomcatErrors.explain(
+                            response.getStatus(),
+                            response.getMessage(),
+                            failure,
+                            request.getCoyoteRequest(),
+                            protocol.getMaxHttpRequestHeaderSize()));
         } catch (IOException disconnected) {
-            throw new UncheckedIOException(disconnected); // The superclass ignores a report that fails.
+            // The superclass ignores a report that fails.
+            throw new UncheckedIOException(disconnected);
         }
     }
 

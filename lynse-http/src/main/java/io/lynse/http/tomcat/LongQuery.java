@@ -4,16 +4,28 @@ import io.lynse.error.LynseException;
 import io.lynse.http.error.HttpRejection;
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Condition;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+
 import org.jspecify.annotations.Nullable;
 
-/** Collects the query string of one request within a memory budget. After a rejection it discards further bytes. */
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Collects the query string of one request within a memory budget. After a rejection it discards
+ * further bytes.
+ */
 final class LongQuery implements AutoCloseable {
 
-    /** Fits the longest filter, at up to nine percent-encoded bytes per character, and the other parameters. */
+    /**
+     * Fits the longest filter, at up to nine percent-encoded bytes per character, and the other
+     * parameters.
+     */
     static final int BYTES_MAX = 9 * Condition.CHARS_MAX + 64 * 1024;
-    /** Heap bytes per byte of the query: the growing buffer, the string, and the copies made while decoding it. */
+
+    /**
+     * Heap bytes per byte of the query: the growing buffer, the string, and the copies made while
+     * decoding it.
+     */
     static final int HEAP_FACTOR = 4;
 
     private final MemoryBudget.Share memory;
@@ -28,15 +40,26 @@ final class LongQuery implements AutoCloseable {
     void append(byte[] source, int offset, int count) {
         length += count;
         if (length > BYTES_MAX) {
-            reject(new HttpRejection(414, "uri_too_long", "The query string is longer than " + BYTES_MAX
-                    + " bytes. A filter may have at most " + Condition.CHARS_MAX + " characters."));
+            reject(
+                    new HttpRejection(
+                            414,
+                            "uri_too_long",
+                            "The query string is longer than "
+                                    + BYTES_MAX
+                                    + " bytes. A filter may have at most "
+                                    + Condition.CHARS_MAX
+                                    + " characters."));
         }
         if (bytes == null) return;
         try {
             memory.grow((long) HEAP_FACTOR * count);
             bytes.write(source, offset, count);
         } catch (LynseException full) {
-            reject(new HttpRejection(429, "overloaded", "Too many requests with long URLs are in progress. Retry."));
+            reject(
+                    new HttpRejection(
+                            429,
+                            "overloaded",
+                            "Too many requests with long URLs are in progress. Retry."));
         }
     }
 

@@ -1,8 +1,7 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+
 import org.apache.coyote.Processor;
 import org.apache.coyote.Request;
 import org.apache.coyote.UpgradeToken;
@@ -13,26 +12,38 @@ import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
 /**
  * Accepts query strings that are larger than Tomcat's header buffer.
  *
- * <p>A binary search has its filter in the URL, which can take megabytes. Tomcat allocates its whole header limit for
- * every request in progress, so that limit must stay small. This processor reads each request into Tomcat's buffer up
- * to the end of the query string, before Tomcat parses it. It moves a long query into a {@link LongQuery}, whose
- * memory grows with the bytes received and is bounded for the whole process. Tomcat then parses and validates the
- * remaining bytes as usual. An idle connection has no processor, and so holds none of this memory.
+ * <p>A binary search has its filter in the URL, which can take megabytes. Tomcat allocates its
+ * whole header limit for every request in progress, so that limit must stay small. This processor
+ * reads each request into Tomcat's buffer up to the end of the query string, before Tomcat parses
+ * it. It moves a long query into a {@link LongQuery}, whose memory grows with the bytes received
+ * and is bounded for the whole process. Tomcat then parses and validates the remaining bytes as
+ * usual. An idle connection has no processor, and so holds none of this memory.
  */
 final class LongQueryProcessor implements Processor {
 
-    /** A query that ends within this many bytes from the start of the request stays in Tomcat's buffer. */
+    /**
+     * A query that ends within this many bytes from the start of the request stays in Tomcat's
+     * buffer.
+     */
     private static final int INLINE_BYTES_MAX = 2048;
-    /** A rejected query is read up to this length, so that the client can finish sending and read the error. */
+
+    /**
+     * A rejected query is read up to this length, so that the client can finish sending and read
+     * the error.
+     */
     private static final long DISCARDED_BYTES_MAX = 64 << 20;
 
     private final ApiProtocol protocol;
     private final SingleRequestProcessor tomcat;
     private final MemoryBudget budget;
     private @Nullable LongQuery query;
+
     /** Whether Tomcat has begun to parse the current request. */
     private boolean delegated;
 
@@ -48,7 +59,8 @@ final class LongQueryProcessor implements Processor {
         while (true) {
             if (!delegated) {
                 if (!readThroughQuery(socket)) {
-                    // LONG keeps this processor attached to the connection. OPEN returns it to the pool.
+                    // LONG keeps this processor attached to the connection. OPEN returns it to the
+                    // pool.
                     return buffer(socket).hasRemaining() ? SocketState.LONG : SocketState.OPEN;
                 }
                 delegate(socket);
@@ -60,20 +72,30 @@ final class LongQueryProcessor implements Processor {
         }
     }
 
-    /** Reads without blocking. Returns false if more bytes must arrive before Tomcat can take over. */
+    /**
+     * Reads without blocking. Returns false if more bytes must arrive before Tomcat can take over.
+     */
     private boolean readThroughQuery(SocketWrapperBase<?> socket) throws IOException {
         while (true) {
             ByteBuffer buffer = buffer(socket);
             if (buffer.hasRemaining()) socket.setReadTimeout(protocol.getConnectionTimeout());
             if (extractQuery(buffer)) return true;
-            int read = socket.read(false, array(buffer), buffer.limit(), buffer.capacity() - buffer.limit());
+            int read =
+                    socket.read(
+                            false,
+                            array(buffer),
+                            buffer.limit(),
+                            buffer.capacity() - buffer.limit());
             if (read == 0) return false;
             if (read < 0) return true; // Tomcat handles the end of the stream.
             buffer.limit(buffer.limit() + read);
         }
     }
 
-    /** Moves the bytes of a long query out of the buffer. Returns true if no more bytes of a query can follow. */
+    /**
+     * Moves the bytes of a long query out of the buffer. Returns true if no more bytes of a query
+     * can follow.
+     */
     private boolean extractQuery(ByteBuffer buffer) {
         byte[] bytes = array(buffer);
         int limit = buffer.limit();
@@ -83,7 +105,8 @@ final class LongQueryProcessor implements Processor {
             buffer.limit(0); // Blank lines between requests leave the connection idle.
             return false;
         }
-        // A control or non-ASCII byte ends the request line, or shows that the client does not speak HTTP.
+        // A control or non-ASCII byte ends the request line, or shows that the client does not
+        // speak HTTP.
         while (start < limit && bytes[start] != '?' && bytes[start] >= ' ') start++;
         if (start >= INLINE_BYTES_MAX) return true;
         if (start == limit) return false;
@@ -102,9 +125,14 @@ final class LongQueryProcessor implements Processor {
         return end < limit || query.length() > DISCARDED_BYTES_MAX;
     }
 
-    /** Returns Tomcat's buffer, enlarged to the size that Tomcat requires. Tomcat would discard a smaller one. */
+    /**
+     * Returns Tomcat's buffer, enlarged to the size that Tomcat requires. Tomcat would discard a
+     * smaller one.
+     */
     private ByteBuffer buffer(SocketWrapperBase<?> socket) {
-        int size = protocol.getMaxHttpRequestHeaderSize() + socket.getSocketBufferHandler().getReadBuffer().capacity();
+        int size =
+                protocol.getMaxHttpRequestHeaderSize()
+                        + socket.getSocketBufferHandler().getReadBuffer().capacity();
         ByteBuffer current = tomcat.input().getByteBuffer();
         if (current != null && current.capacity() >= size) return current;
         ByteBuffer larger = ByteBuffer.allocate(size);
@@ -123,7 +151,9 @@ final class LongQueryProcessor implements Processor {
         delegated = true;
         if (query == null) return;
         tomcat.setLongQuery(query.text());
-        if (query.rejection() != null) getRequest().setAttribute(JsonErrorValve.REJECTION, query.rejection());
+        if (query.rejection() != null) {
+            getRequest().setAttribute(JsonErrorValve.REJECTION, query.rejection());
+        }
     }
 
     private void endRequest() {

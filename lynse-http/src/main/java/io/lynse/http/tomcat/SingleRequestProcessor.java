@@ -1,7 +1,5 @@
 package io.lynse.http.tomcat;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
 import org.apache.coyote.http11.Http11InputBuffer;
@@ -9,10 +7,19 @@ import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.buf.MessageBytes;
 import org.jspecify.annotations.Nullable;
 
-/** Tomcat's processor, changed to return after each request, to take a long query and to accept more host names. */
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tomcat's processor, changed to return after each request, to take a long query and to accept more
+ * host names.
+ */
 final class SingleRequestProcessor extends Http11Processor {
 
-    /** RFC 3986 allows these names. Tomcat requires DNS host name syntax, which excludes the underscore. */
+    /**
+     * RFC 3986 allows these names. Tomcat requires DNS host name syntax, which excludes the
+     * underscore.
+     */
     private static final Pattern HOST = Pattern.compile("([A-Za-z0-9._~-]+)(?::([0-9]{1,5}))?");
 
     private @Nullable String longQuery;
@@ -25,21 +32,28 @@ final class SingleRequestProcessor extends Http11Processor {
         return (Http11InputBuffer) request.getInputBuffer();
     }
 
-    /** Sets the query that was removed from the request line of the current request, or null if none was removed. */
+    /**
+     * Sets the query that was removed from the request line of the current request, or null if none
+     * was removed.
+     */
     void setLongQuery(@Nullable String query) {
         longQuery = query;
     }
 
     /**
-     * Ends Tomcat's keep-alive loop after one request, so that {@link LongQueryProcessor} sees the next request line
-     * first. Tomcat is in this stage only while it evaluates the loop condition.
+     * Ends Tomcat's keep-alive loop after one request, so that {@link LongQueryProcessor} sees the
+     * next request line first. Tomcat is in this stage only while it evaluates the loop condition.
      */
     @Override
     public boolean isAsync() {
-        return request.getRequestProcessor().getStage() == Constants.STAGE_KEEPALIVE || super.isAsync();
+        return request.getRequestProcessor().getStage() == Constants.STAGE_KEEPALIVE
+                || super.isAsync();
     }
 
-    /** Tomcat calls this method after it has parsed the headers and before it dispatches the request. */
+    /**
+     * Tomcat calls this method after it has parsed the headers and before it dispatches the
+     * request.
+     */
     @Override
     protected void parseHost(@Nullable MessageBytes header) {
         if (longQuery != null) request.queryString().setString(longQuery);

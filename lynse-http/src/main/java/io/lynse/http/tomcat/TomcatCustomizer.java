@@ -1,32 +1,39 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.memory.MemoryBudget;
-import java.time.Duration;
+
 import org.apache.catalina.Valve;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.valves.ErrorReportValve;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
+import java.time.Duration;
+
 /** Installs {@link ApiProtocol} and {@link JsonErrorValve}. */
-public final class TomcatCustomizer implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
+public final class TomcatCustomizer
+        implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
 
     private final MemoryBudget queryBudget;
     private final Duration drainTimeout;
 
     /**
-     * Long queries have their own budget because they are read before the API key is checked. Clients without a key
-     * therefore cannot use up the memory of other requests.
+     * Long queries have their own budget because they are read before the API key is checked.
+     * Clients without a key therefore cannot use up the memory of other requests.
      *
-     * @param queryHeapBytes heap for all long query strings together; raised if the longest query would not fit
-     * @param drainTimeout   how long a stopping server serves requests on connections that are already open
+     * @param queryHeapBytes heap for all long query strings together; raised if the longest query
+     *     would not fit
+     * @param drainTimeout how long a stopping server serves requests on connections that are
+     *     already open
      */
     public TomcatCustomizer(long queryHeapBytes, Duration drainTimeout) {
         if (drainTimeout.isNegative()) {
-            throw new IllegalArgumentException("lynse.http.drain-timeout must not be negative: " + drainTimeout);
+            throw new IllegalArgumentException(
+                    "lynse.http.drain-timeout must not be negative: " + drainTimeout);
         }
         long longestQuery = (long) LongQuery.HEAP_FACTOR * LongQuery.BYTES_MAX;
-        this.queryBudget = new MemoryBudget("for long URLs", Math.max(queryHeapBytes, longestQuery));
+        this.queryBudget =
+                new MemoryBudget("for long URLs", Math.max(queryHeapBytes, longestQuery));
         this.drainTimeout = drainTimeout;
     }
 
@@ -38,8 +45,11 @@ public final class TomcatCustomizer implements WebServerFactoryCustomizer<Tomcat
     public void customize(TomcatServletWebServerFactory factory) {
         factory.setProtocol(ApiProtocol.class.getName());
         factory.addConnectorCustomizers(
-                connector -> ((ApiProtocol) connector.getProtocolHandler()).configure(queryBudget, drainTimeout));
-        factory.addContextCustomizers(context -> replaceErrorValve((StandardHost) context.getParent()));
+                connector ->
+                        ((ApiProtocol) connector.getProtocolHandler())
+                                .configure(queryBudget, drainTimeout));
+        factory.addContextCustomizers(
+                context -> replaceErrorValve((StandardHost) context.getParent()));
     }
 
     private static void replaceErrorValve(StandardHost host) {
@@ -47,6 +57,7 @@ public final class TomcatCustomizer implements WebServerFactoryCustomizer<Tomcat
             if (valve instanceof ErrorReportValve) host.getPipeline().removeValve(valve);
         }
         host.getPipeline().addValve(new JsonErrorValve());
-        host.setErrorReportValveClass(JsonErrorValve.class.getName()); // Otherwise the host adds the HTML valve.
+        // Otherwise the host adds the HTML valve.
+        host.setErrorReportValveClass(JsonErrorValve.class.getName());
     }
 }

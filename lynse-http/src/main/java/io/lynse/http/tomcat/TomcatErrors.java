@@ -1,19 +1,26 @@
 package io.lynse.http.tomcat;
 
 import io.lynse.http.error.HttpRejection;
-import java.util.Collections;
-import java.util.List;
+
 import org.apache.coyote.Request;
 import org.apache.coyote.http11.Http11InputBuffer;
 import org.apache.tomcat.util.res.StringManager;
 import org.jspecify.annotations.Nullable;
 
-/** Names the cause of an error that Tomcat detected. For many errors Tomcat provides only a status code. */
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Names the cause of an error that Tomcat detected. For many errors Tomcat provides only a status
+ * code.
+ */
 final class TomcatErrors {
 
     /** Tomcat identifies this error only by its localized message. */
     private static final String HEADERS_TOO_LARGE =
-            StringManager.getManager(Http11InputBuffer.class).getString("iib.requestheadertoolarge.error");
+            StringManager.getManager(Http11InputBuffer.class)
+                    .getString("iib.requestheadertoolarge.error");
+
     private static final int QUOTED_CHARS_MAX = 300;
 
     private TomcatErrors() {}
@@ -25,25 +32,47 @@ final class TomcatErrors {
      * @param failure the exception that Tomcat caught, if any
      */
     static HttpRejection explain(
-            int status, @Nullable String message, @Nullable Throwable failure, Request request, int headerBytesMax) {
-        String detail = failure != null && failure.getMessage() != null ? failure.getMessage() : message;
+            int status,
+            @Nullable String message,
+            @Nullable Throwable failure,
+            Request request,
+            int headerBytesMax) {
+        String detail =
+                failure != null && failure.getMessage() != null ? failure.getMessage() : message;
         if (HEADERS_TOO_LARGE.equals(detail)) {
-            return new HttpRejection(431, "headers_too_large",
+            return new HttpRejection(
+                    431,
+                    "headers_too_large",
                     "The request path and headers are larger than " + headerBytesMax + " bytes.");
         }
         return switch (status) {
             case 400 -> malformed(cause(detail, request));
             case 404 -> new HttpRejection(404, "not_found", "No such route.");
-            case 408 -> new HttpRejection(408, "request_timeout", "Timed out while reading the request body.");
+            case 408 ->
+                    new HttpRejection(
+                            408, "request_timeout", "Timed out while reading the request body.");
             case 417 -> unsupported(417, "Expect header", request.getHeader("expect"));
-            case 405, 501 -> status == 501 && request.getHeader("transfer-encoding") != null
-                    ? unsupported(501, "Transfer-Encoding", request.getHeader("transfer-encoding"))
-                    : unsupported(status, "HTTP method", request.getMethod());
-            case 503 -> new HttpRejection(503, "unavailable", "The server is stopping. The request was not executed.");
+            case 405, 501 ->
+                    status == 501 && request.getHeader("transfer-encoding") != null
+                            ? unsupported(
+                                    501,
+                                    "Transfer-Encoding",
+                                    request.getHeader("transfer-encoding"))
+                            : unsupported(status, "HTTP method", request.getMethod());
+            case 503 ->
+                    new HttpRejection(
+                            503,
+                            "unavailable",
+                            "The server is stopping. The request was not executed.");
             case 505 -> unsupported(505, "HTTP version", request.protocol().toString());
-            default -> status >= 500
-                    ? new HttpRejection(status, "internal_error", "Internal error. See the server log.")
-                    : new HttpRejection(status, "invalid_argument", "The request was rejected: " + abridged(detail));
+            default ->
+                    status >= 500
+                            ? new HttpRejection(
+                                    status, "internal_error", "Internal error. See the server log.")
+                            : new HttpRejection(
+                                    status,
+                                    "invalid_argument",
+                                    "The request was rejected: " + abridged(detail));
         };
     }
 
@@ -58,7 +87,9 @@ final class TomcatErrors {
     private static String cause(@Nullable String detail, Request request) {
         if (detail != null) return abridged(detail);
         List<String> hosts = values(request, "host");
-        if (hosts.isEmpty() && request.protocol().equals("HTTP/1.1")) return "the Host header is missing";
+        if (hosts.isEmpty() && request.protocol().equals("HTTP/1.1")) {
+            return "the Host header is missing";
+        }
         if (hosts.size() > 1) return "more than one Host header";
         List<String> lengths = values(request, "content-length");
         if (lengths.size() > 1) return "more than one Content-Length header";
@@ -69,11 +100,13 @@ final class TomcatErrors {
         if (!encodings.isEmpty() && !encodings.equalsIgnoreCase("chunked")) {
             return "invalid Transfer-Encoding header: " + abridged(encodings);
         }
-        return "the URL is invalid or does not match the Host header: " + abridged(request.requestURI().toString());
+        return "the URL is invalid or does not match the Host header: "
+                + abridged(request.requestURI().toString());
     }
 
     private static HttpRejection unsupported(int status, String subject, @Nullable String value) {
-        return new HttpRejection(status, "unsupported", "Unsupported " + subject + ": " + abridged(value));
+        return new HttpRejection(
+                status, "unsupported", "Unsupported " + subject + ": " + abridged(value));
     }
 
     private static List<String> values(Request request, String header) {
@@ -82,6 +115,8 @@ final class TomcatErrors {
 
     private static String abridged(@Nullable String text) {
         if (text == null) return "unknown";
-        return text.length() <= QUOTED_CHARS_MAX ? text : text.substring(0, QUOTED_CHARS_MAX) + "...";
+        return text.length() <= QUOTED_CHARS_MAX
+                ? text
+                : text.substring(0, QUOTED_CHARS_MAX) + "...";
     }
 }

@@ -3,8 +3,9 @@ package io.lynse.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class ApiKeysTest {
 
@@ -20,7 +21,9 @@ class ApiKeysTest {
     @Test
     void withoutKeyAcceptsEveryCallerAndRejectsAdditionalKeys() {
         assertThat(ApiKeys.of("").accepts(null)).isTrue();
-        assertThatThrownBy(() -> new ApiKeys(null, List.of("new"))).hasMessageContaining("require an API key").hasMessageNotContaining("new");
+        assertThatThrownBy(() -> new ApiKeys(null, List.of("new")))
+                .hasMessageContaining("require an API key")
+                .hasMessageNotContaining("new");
     }
 
     @Test

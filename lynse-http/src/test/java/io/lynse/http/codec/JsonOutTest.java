@@ -8,6 +8,11 @@ import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.json.JsonMapper;
+
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,8 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 class JsonOutTest {
 
@@ -34,10 +37,12 @@ class JsonOutTest {
         for (int i = 0; i < 2_000; i++) {
             var text = new StringBuilder();
             for (int n = random.nextInt(20); n > 0; n--) {
-                int point = random.nextInt(4) == 0 ? random.nextInt(0x11_0000) : random.nextInt(0x180);
+                int point =
+                        random.nextInt(4) == 0 ? random.nextInt(0x11_0000) : random.nextInt(0x180);
                 if (point < 0xD800 || point > 0xDFFF) text.appendCodePoint(point);
             }
-            assertThat(JsonMapper.shared().readValue(print(text.toString()), String.class)).isEqualTo(text.toString());
+            assertThat(JsonMapper.shared().readValue(print(text.toString()), String.class))
+                    .isEqualTo(text.toString());
         }
     }
 
@@ -52,8 +57,10 @@ class JsonOutTest {
 
     @Test
     void printsNonFiniteNumbersAsNull() {
-        assertThat(print(new float[] {Float.NaN, 1, Float.POSITIVE_INFINITY})).isEqualTo("[null,1.0,null]");
-        assertThat(print(Arrays.asList(Double.NaN, Double.NEGATIVE_INFINITY, 0.5))).isEqualTo("[null,null,0.5]");
+        assertThat(print(new float[] {Float.NaN, 1, Float.POSITIVE_INFINITY}))
+                .isEqualTo("[null,1.0,null]");
+        assertThat(print(Arrays.asList(Double.NaN, Double.NEGATIVE_INFINITY, 0.5)))
+                .isEqualTo("[null,null,0.5]");
     }
 
     @Test
@@ -67,16 +74,24 @@ class JsonOutTest {
         object.put("flag", true);
         object.put("none", null);
         object.put("list", Arrays.asList(1, 2L, "x", null, Map.of()));
-        assertThat(print(object)).isEqualTo("""
-                {"ints":[1,2],"mixed":[5,"5"],"range":[7,8],"rows":[[0.1,-2.0],[3.0,4.0]],"fields":{"u64":18446744073709551615},\
-                "flag":true,"none":null,"list":[1,2,"x",null,{}]}""");
+        assertThat(print(object))
+                .isEqualTo(
+                        """
+                        {"ints":[1,2],"mixed":[5,"5"],"range":[7,8],"rows":[[0.1,-2.0],[3.0,4.0]],"fields":{"u64":18446744073709551615},\
+                        "flag":true,"none":null,"list":[1,2,"x",null,{}]}\
+                        """);
     }
 
     @Test
     void printsAbsentFieldsAsEmptyObjects() {
         var block = FieldBlock.of(Arrays.asList(Fields.of(Map.of("a", 1L)), null));
-        assertThat(new String(new JsonOut(0).fields(block, 2).toBytes(), StandardCharsets.UTF_8)).isEqualTo("[{\"a\":1},{}]");
-        assertThat(new String(new JsonOut(0).fields(FieldBlock.NONE, 2).toBytes(), StandardCharsets.UTF_8)).isEqualTo("[{},{}]");
+        assertThat(new String(new JsonOut(0).fields(block, 2).toBytes(), StandardCharsets.UTF_8))
+                .isEqualTo("[{\"a\":1},{}]");
+        assertThat(
+                        new String(
+                                new JsonOut(0).fields(FieldBlock.NONE, 2).toBytes(),
+                                StandardCharsets.UTF_8))
+                .isEqualTo("[{},{}]");
     }
 
     @Test

@@ -12,8 +12,10 @@ class LimitTest {
         var limits = new Limits(10, 20);
         assertThat(limits.topK("k", 10)).isEqualTo(10);
         assertThat(limits.batch("ids", 20)).isEqualTo(20);
-        assertThatThrownBy(() -> limits.topK("n", 11)).hasMessage("Invalid argument: n 11 exceeds server max_top_k 10");
-        assertThatThrownBy(() -> limits.batch("ids", 21)).hasMessage("Invalid argument: ids 21 exceeds server max_batch_vectors 20");
+        assertThatThrownBy(() -> limits.topK("n", 11))
+                .hasMessage("Invalid argument: n 11 exceeds server max_top_k 10");
+        assertThatThrownBy(() -> limits.batch("ids", 21))
+                .hasMessage("Invalid argument: ids 21 exceeds server max_batch_vectors 20");
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.micrometer.core.instrument.distribution.CountAtBucket;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.util.List;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class HttpMetersTest {
 
@@ -26,10 +28,13 @@ class HttpMetersTest {
         assertThat(count("lynsedb.http.requests.by.status", "status_class", "4xx")).isEqualTo(2);
         assertThat(count("lynsedb.http.requests.by.status", "status_class", "5xx")).isEqualTo(2);
         assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "client_4xx")).isEqualTo(1);
-        assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "unauthorized")).isEqualTo(1);
+        assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "unauthorized"))
+                .isEqualTo(1);
         assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "server_5xx")).isEqualTo(1);
-        assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "handler_failure")).isEqualTo(1);
-        assertThat(registry.get("lynse.http.route").tag("route", "/search").timer().count()).isEqualTo(1);
+        assertThat(count("lynsedb.http.request.errors.by.kind", "kind", "handler_failure"))
+                .isEqualTo(1);
+        assertThat(registry.get("lynse.http.route").tag("route", "/search").timer().count())
+                .isEqualTo(1);
     }
 
     @Test

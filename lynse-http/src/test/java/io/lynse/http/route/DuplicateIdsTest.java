@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 
 class DuplicateIdsTest {
 
     @Test
     void returnsFirstRepeatedId() {
         assertThat(DuplicateIds.find(Ids.of(1, 2, 2, 1))).isEqualTo(RowId.of(2));
-        assertThat(DuplicateIds.find(Ids.of(List.of(RowId.of("a"), RowId.of(1), RowId.of("a"))))).isEqualTo(RowId.of("a"));
+        assertThat(DuplicateIds.find(Ids.of(List.of(RowId.of("a"), RowId.of(1), RowId.of("a")))))
+                .isEqualTo(RowId.of("a"));
     }
 
     @Test
@@ -35,7 +38,11 @@ class DuplicateIdsTest {
         var random = new Random(3);
         for (int round = 0; round < 3_000; round++) {
             int bound = 1 + random.nextInt(400);
-            long[] ids = LongStream.generate(() -> (long) random.nextInt(bound) << random.nextInt(2) * 40).limit(random.nextInt(60)).toArray();
+            long[] ids =
+                    LongStream.generate(
+                                    () -> (long) random.nextInt(bound) << random.nextInt(2) * 40)
+                            .limit(random.nextInt(60))
+                            .toArray();
             var seen = new HashSet<Long>();
             RowId expected = null;
             for (long id : ids) {

@@ -1,30 +1,40 @@
 package io.lynse.http.text;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class TextFileTest {
 
     private static final String TEXT = "root = /données/日本/😀\r\nport = 1\r\n";
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,0", "UTF-8,1", "UTF-8,2", "UTF-16LE,0", "UTF-16LE,1", "UTF-16BE,0", "UTF-16BE,1", "UTF-32LE,1",
-        "UTF-32BE,1"})
+    @CsvSource({
+        "UTF-8,0",
+        "UTF-8,1",
+        "UTF-8,2",
+        "UTF-16LE,0",
+        "UTF-16LE,1",
+        "UTF-16BE,0",
+        "UTF-16BE,1",
+        "UTF-32LE,1",
+        "UTF-32BE,1"
+    })
     void detectsTheEncoding(Charset charset, int byteOrderMarks) throws Exception {
         Path file = write(("\uFEFF".repeat(byteOrderMarks) + TEXT).getBytes(charset));
         assertThat(TextFile.read(file)).isEqualTo(TEXT);
@@ -56,13 +66,16 @@ class TextFileTest {
     @Test
     void rejectsUtf16AppendedToUtf8() throws IOException {
         Path file = write("port = 1\nh\0o\0s\0t\0".getBytes(ISO_8859_1));
-        assertThatThrownBy(() -> TextFile.read(file)).hasMessageContaining("NUL character on line 2");
+        assertThatThrownBy(() -> TextFile.read(file))
+                .hasMessageContaining("NUL character on line 2");
     }
 
     @Test
     void rejectsMissingAndOversizedFilesAndDirectories() throws IOException {
-        assertThatThrownBy(() -> TextFile.read(directory.resolve("none"))).hasMessageContaining("does not exist");
-        assertThatThrownBy(() -> TextFile.read(directory)).hasMessageStartingWith(directory + " cannot be read");
+        assertThatThrownBy(() -> TextFile.read(directory.resolve("none")))
+                .hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> TextFile.read(directory))
+                .hasMessageStartingWith(directory + " cannot be read");
         Path large = write(new byte[(16 << 20) + 1]);
         assertThatThrownBy(() -> TextFile.read(large)).hasMessageContaining("larger than 16 MiB");
     }

@@ -3,12 +3,6 @@ package io.lynse.http.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.KeyStore;
-import java.util.Base64;
-import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,12 +10,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Base64;
+import java.util.Objects;
+
 class PemFilesIT {
 
     private static final String PASSWORD = "changeit";
 
-    @TempDir
-    static Path directory;
+    @TempDir static Path directory;
 
     private static byte[] certificate;
     private static byte[] privateKey;
@@ -29,9 +29,24 @@ class PemFilesIT {
     @BeforeAll
     static void generateKeyPair() throws Exception {
         Path store = directory.resolve("node.p12");
-        Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair", "-alias", "node", "-keyalg", "EC", "-dname", "CN=node", "-keystore", store.toString(),
-                "-storepass", PASSWORD).redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
+        Process keytool =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                        .toString(),
+                                "-genkeypair",
+                                "-alias",
+                                "node",
+                                "-keyalg",
+                                "EC",
+                                "-dname",
+                                "CN=node",
+                                "-keystore",
+                                store.toString(),
+                                "-storepass",
+                                PASSWORD)
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("log").toFile())
+                        .start();
         assertThat(keytool.waitFor()).isZero();
         KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         certificate = keys.getCertificate("node").getEncoded();
@@ -39,24 +54,42 @@ class PemFilesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,false", "UTF-16LE,true", "UTF-16BE,false", "UTF-16BE,true",
-        "ISO-8859-1,false"})
+    @CsvSource({
+        "UTF-8,false",
+        "UTF-8,true",
+        "UTF-16LE,false",
+        "UTF-16LE,true",
+        "UTF-16BE,false",
+        "UTF-16BE,true",
+        "ISO-8859-1,false"
+    })
     void readsPemFilesInEveryEncoding(Charset charset, boolean byteOrderMark) throws Exception {
         String start = byteOrderMark ? "\uFEFF" : "subject=Zürich\r\n";
-        Path crt = Files.writeString(directory.resolve("node.crt"), start + pem("CERTIFICATE", certificate), charset);
-        Path key = Files.writeString(directory.resolve("node.key"), start + pem("PRIVATE KEY", privateKey), charset);
+        Path crt =
+                Files.writeString(
+                        directory.resolve("node.crt"),
+                        start + pem("CERTIFICATE", certificate),
+                        charset);
+        Path key =
+                Files.writeString(
+                        directory.resolve("node.key"),
+                        start + pem("PRIVATE KEY", privateKey),
+                        charset);
 
         var registry = new DefaultSslBundleRegistry();
         Tls.of(new TlsSettings(crt, key, crt)).register(registry);
 
-        KeyStore loaded = Objects.requireNonNull(registry.getBundle(Tls.BUNDLE).getStores().getKeyStore());
-        assertThat(loaded.getCertificate(loaded.aliases().nextElement()).getEncoded()).isEqualTo(certificate);
+        KeyStore loaded =
+                Objects.requireNonNull(registry.getBundle(Tls.BUNDLE).getStores().getKeyStore());
+        assertThat(loaded.getCertificate(loaded.aliases().nextElement()).getEncoded())
+                .isEqualTo(certificate);
     }
 
     @Test
     void namesAFileThatIsNotPemWithoutPrintingTheKey() throws Exception {
         String bareKey = Base64.getEncoder().encodeToString(privateKey);
-        Path crt = Files.writeString(directory.resolve("node.crt"), pem("CERTIFICATE", certificate));
+        Path crt =
+                Files.writeString(directory.resolve("node.crt"), pem("CERTIFICATE", certificate));
         Path key = Files.writeString(directory.resolve("node.key"), bareKey);
         assertThatThrownBy(() -> Tls.of(new TlsSettings(crt, key, null)))
                 .hasMessageContaining(key + " is not in PEM format")

@@ -1,6 +1,7 @@
 package io.lynse.http.tomcat;
 
 import static io.lynse.http.tomcat.RawConnection.get;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,25 +9,34 @@ import io.lynse.http.InMemoryDatabases;
 import io.lynse.http.TestServer;
 import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tomcat.RawConnection.Response;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
-/** Tests that a stopping server completes the requests on its open connections and asks clients to disconnect. */
+/**
+ * Tests that a stopping server completes the requests on its open connections and asks clients to
+ * disconnect.
+ */
 class DrainIT {
 
     private static final String BODY = "{\"database_name\":\"d\"}";
 
     @Test
     void servesARequestOnAKeptAliveConnectionWithConnectionClose() throws Exception {
-        var server = new TestServer(new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "5m"));
+        var server =
+                new TestServer(
+                        new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "5m"));
         URI root = server.uri("/");
         try (var connection = new RawConnection(root)) {
-            assertThat(connection.send(get("/healthz")).receive().headers()).doesNotContainKey("connection");
+            assertThat(connection.send(get("/healthz")).receive().headers())
+                    .doesNotContainKey("connection");
             Thread stopping = Thread.ofVirtual().start(server::close);
-            await().atMost(Duration.ofMinutes(1)).until(() -> TcpProbe.isRefused(root.getHost(), root.getPort()));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> TcpProbe.isRefused(root.getHost(), root.getPort()));
 
             assertLastResponse(connection.send(get("/list_databases")));
             stopping.join();
@@ -35,11 +45,20 @@ class DrainIT {
 
     @Test
     void closesIdleConnectionsAfterTheTimeoutAndFinishesRunningRequests() throws Exception {
-        var server = new TestServer(new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "50ms"));
-        try (var idle = new RawConnection(server.uri("/")); var busy = new RawConnection(server.uri("/"))) {
+        var server =
+                new TestServer(
+                        new InMemoryDatabases(false), Map.of("lynse.http.drain-timeout", "50ms"));
+        try (var idle = new RawConnection(server.uri("/"));
+                var busy = new RawConnection(server.uri("/"))) {
             assertThat(idle.send(get("/healthz")).receive().status()).isEqualTo(200);
-            busy.send("POST /create_database HTTP/1.1\r\nHost: db\r\nContent-Type: application/json\r\n"
-                    + "Expect: 100-continue\r\nContent-Length: " + BODY.length() + "\r\n\r\n");
+            busy.send(
+                    "POST /create_database HTTP/1.1\r\n"
+                            + "Host: db\r\n"
+                            + "Content-Type: application/json\r\n"
+                            + "Expect: 100-continue\r\n"
+                            + "Content-Length: "
+                            + BODY.length()
+                            + "\r\n\r\n");
             assertThat(busy.receive().status()).isEqualTo(100);
             Thread stopping = Thread.ofVirtual().start(server::close);
 

@@ -1,5 +1,8 @@
 package io.lynse.http.tomcat;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A connection that sends exact bytes, for requests that an HTTP client would correct or retry. */
 final class RawConnection implements AutoCloseable {
@@ -41,13 +42,18 @@ final class RawConnection implements AutoCloseable {
         return this;
     }
 
-    /** Reads one response, which must have a Content-Length. Header names are returned in lower case. */
+    /**
+     * Reads one response, which must have a Content-Length. Header names are returned in lower
+     * case.
+     */
     Response receive() throws IOException {
         int status = Integer.parseInt(line().substring(9, 12));
         var headers = new HashMap<String, String>();
         for (String line = line(); !line.isEmpty(); line = line()) {
             int colon = line.indexOf(':');
-            headers.put(line.substring(0, colon).toLowerCase(Locale.ROOT), line.substring(colon + 1).strip());
+            headers.put(
+                    line.substring(0, colon).toLowerCase(Locale.ROOT),
+                    line.substring(colon + 1).strip());
         }
         byte[] body = in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0")));
         return new Response(status, headers, new String(body, StandardCharsets.UTF_8));

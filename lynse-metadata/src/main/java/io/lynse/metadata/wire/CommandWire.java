@@ -13,7 +13,10 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataCommand;
 
-/** Converts {@link Command} to and from protobuf. Decoding throws IllegalArgumentException for a malformed message. */
+/**
+ * Converts {@link Command} to and from protobuf. Decoding throws IllegalArgumentException for a
+ * malformed message.
+ */
 public final class CommandWire {
 
     private CommandWire() {}
@@ -28,7 +31,9 @@ public final class CommandWire {
 
     public static Command command(MetadataCommand message) {
         Command unfenced = decodeUnfenced(message);
-        return message.hasUnderLease() ? new Command.UnderLease(new LeaseEpoch(message.getUnderLease()), unfenced) : unfenced;
+        return message.hasUnderLease()
+                ? new Command.UnderLease(new LeaseEpoch(message.getUnderLease()), unfenced)
+                : unfenced;
     }
 
     private static MetadataCommand.Builder fill(MetadataCommand.Builder out, Command command) {
@@ -36,38 +41,87 @@ public final class CommandWire {
             case Command.CreateDatabase(var database) -> out.setCreateDatabase(database);
             case Command.DropDatabase(var database) -> out.setDropDatabase(database);
             case Command.DeclareCollection declare -> out.setDeclareCollection(declare(declare));
-            case Command.DropCollection(var name) -> out.getDropCollectionBuilder().setDatabase(name.database()).setCollection(name.collection());
-            case Command.FixDimension(var id, int dimension) -> out.getFixDimensionBuilder().setCollectionId(id.value()).setDimension(dimension);
+            case Command.DropCollection(var name) ->
+                    out.getDropCollectionBuilder()
+                            .setDatabase(name.database())
+                            .setCollection(name.collection());
+            case Command.FixDimension(var id, int dimension) ->
+                    out.getFixDimensionBuilder()
+                            .setCollectionId(id.value())
+                            .setDimension(dimension);
             case Command.SetIndex(var id, var mode, var parameters) -> {
-                var set = out.getSetIndexBuilder().setCollectionId(id.value()).setParametersJson(parameters);
+                var set =
+                        out.getSetIndexBuilder()
+                                .setCollectionId(id.value())
+                                .setParametersJson(parameters);
                 if (mode != null) set.setMode(mode.text());
             }
-            case Command.UpdateDescription(var id, var text) -> out.getUpdateDescriptionBuilder().setCollectionId(id.value()).setDescription(text);
+            case Command.UpdateDescription(var id, var text) ->
+                    out.getUpdateDescriptionBuilder()
+                            .setCollectionId(id.value())
+                            .setDescription(text);
             case Command.AllocateIds(var id, long count, long atLeast) ->
-                out.getAllocateIdsBuilder().setCollectionId(id.value()).setCount(count).setAtLeast(atLeast);
+                    out.getAllocateIdsBuilder()
+                            .setCollectionId(id.value())
+                            .setCount(count)
+                            .setAtLeast(atLeast);
             case Command.AddGroup(var group, var primary, var replicas) ->
-                out.getAddGroupBuilder().setGroup(group.value()).setPrimary(primary).addAllReplicas(replicas);
-            case Command.AddReplica(var group, var uri) -> out.getAddReplicaBuilder().setGroup(group.value()).setUri(uri);
-            case Command.RemoveReplica(var group, var uri) -> out.getRemoveReplicaBuilder().setGroup(group.value()).setUri(uri);
+                    out.getAddGroupBuilder()
+                            .setGroup(group.value())
+                            .setPrimary(primary)
+                            .addAllReplicas(replicas);
+            case Command.AddReplica(var group, var uri) ->
+                    out.getAddReplicaBuilder().setGroup(group.value()).setUri(uri);
+            case Command.RemoveReplica(var group, var uri) ->
+                    out.getRemoveReplicaBuilder().setGroup(group.value()).setUri(uri);
             case Command.MoveMember(var group, var member, var uri, var expected, var seen) ->
-                out.getMoveMemberBuilder().setMember(promote(group, member, expected, seen)).setUri(uri);
+                    out.getMoveMemberBuilder()
+                            .setMember(promote(group, member, expected, seen))
+                            .setUri(uri);
             case Command.SetMinActiveMembers(int minimum) -> out.setSetMinActiveMembers(minimum);
-            case Command.BindNode(var group, var uri, var node) -> out.getBindNodeBuilder().setGroup(group.value()).setUri(uri).setNodeId(node.value());
+            case Command.BindNode(var group, var uri, var node) ->
+                    out.getBindNodeBuilder()
+                            .setGroup(group.value())
+                            .setUri(uri)
+                            .setNodeId(node.value());
             case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->
-                out.setPromote(promote(group, candidate, expected, seen).toBuilder().setCommittedLsn(committed.value()));
-            case Command.SwitchOver(var group, var candidate, var expected, var seen) -> out.setSwitchOver(promote(group, candidate, expected, seen));
-            case Command.ForcePromote(var group, var candidate, var expected, var seen) -> out.setForcePromote(promote(group, candidate, expected, seen));
-            case Command.MarkActive(var group, var member, var epoch, long version) -> out.setMarkActive(mark(group, member, epoch, version));
+                    out.setPromote(
+                            promote(group, candidate, expected, seen).toBuilder()
+                                    .setCommittedLsn(committed.value()));
+            case Command.SwitchOver(var group, var candidate, var expected, var seen) ->
+                    out.setSwitchOver(promote(group, candidate, expected, seen));
+            case Command.ForcePromote(var group, var candidate, var expected, var seen) ->
+                    out.setForcePromote(promote(group, candidate, expected, seen));
+            case Command.MarkActive(var group, var member, var epoch, long version) ->
+                    out.setMarkActive(mark(group, member, epoch, version));
             case Command.MarkStale(var group, var member, var epoch, long version, var committed) ->
-                out.setMarkStale(mark(group, member, epoch, version).toBuilder().setCommittedLsn(committed.value()));
+                    out.setMarkStale(
+                            mark(group, member, epoch, version).toBuilder()
+                                    .setCommittedLsn(committed.value()));
             case Command.AcquireLease(var holder, var seen, long renewals) ->
-                out.getAcquireLeaseBuilder().setHolder(ImageWire.holder(holder)).setSeenEpoch(seen.value()).setRenewalsSeen(renewals);
-            case Command.RenewLease(var holder, var epoch) -> out.getRenewLeaseBuilder().setHolder(ImageWire.holder(holder)).setEpoch(epoch.value());
-            case Command.ReleaseLease(var holder, var epoch) -> out.getReleaseLeaseBuilder().setHolder(ImageWire.holder(holder)).setEpoch(epoch.value());
-            case Command.AnnounceCoordinator(var process, var uri) -> out.getAnnounceCoordinatorBuilder().setProcess(ImageWire.holder(process)).setUri(uri);
+                    out.getAcquireLeaseBuilder()
+                            .setHolder(ImageWire.holder(holder))
+                            .setSeenEpoch(seen.value())
+                            .setRenewalsSeen(renewals);
+            case Command.RenewLease(var holder, var epoch) ->
+                    out.getRenewLeaseBuilder()
+                            .setHolder(ImageWire.holder(holder))
+                            .setEpoch(epoch.value());
+            case Command.ReleaseLease(var holder, var epoch) ->
+                    out.getReleaseLeaseBuilder()
+                            .setHolder(ImageWire.holder(holder))
+                            .setEpoch(epoch.value());
+            case Command.AnnounceCoordinator(var process, var uri) ->
+                    out.getAnnounceCoordinatorBuilder()
+                            .setProcess(ImageWire.holder(process))
+                            .setUri(uri);
             case Command.RetireCoordinator(var process, long announcements) ->
-                out.getRetireCoordinatorBuilder().setProcess(ImageWire.holder(process)).setAnnouncements(announcements);
-            case Command.UnderLease _ -> throw new IllegalArgumentException("a lease-fenced command cannot wrap another one");
+                    out.getRetireCoordinatorBuilder()
+                            .setProcess(ImageWire.holder(process))
+                            .setAnnouncements(announcements);
+            case Command.UnderLease _ ->
+                    throw new IllegalArgumentException(
+                            "a lease-fenced command cannot wrap another one");
         }
         return out;
     }
@@ -78,58 +132,125 @@ public final class CommandWire {
             case DROP_DATABASE -> new Command.DropDatabase(message.getDropDatabase());
             case DECLARE_COLLECTION -> declare(message.getDeclareCollection());
             case DROP_COLLECTION ->
-                new Command.DropCollection(new CollectionName(message.getDropCollection().getDatabase(), message.getDropCollection().getCollection()));
-            case FIX_DIMENSION -> new Command.FixDimension(new CollectionId(message.getFixDimension().getCollectionId()), message.getFixDimension().getDimension());
+                    new Command.DropCollection(
+                            new CollectionName(
+                                    message.getDropCollection().getDatabase(),
+                                    message.getDropCollection().getCollection()));
+            case FIX_DIMENSION ->
+                    new Command.FixDimension(
+                            new CollectionId(message.getFixDimension().getCollectionId()),
+                            message.getFixDimension().getDimension());
             case SET_INDEX -> {
                 var set = message.getSetIndex();
-                yield new Command.SetIndex(new CollectionId(set.getCollectionId()), set.hasMode() ? ImageWire.mode(set.getMode()) : null, set.getParametersJson());
+                yield new Command.SetIndex(
+                        new CollectionId(set.getCollectionId()),
+                        set.hasMode() ? ImageWire.mode(set.getMode()) : null,
+                        set.getParametersJson());
             }
-            case UPDATE_DESCRIPTION -> new Command.UpdateDescription(
-                    new CollectionId(message.getUpdateDescription().getCollectionId()), message.getUpdateDescription().getDescription());
+            case UPDATE_DESCRIPTION ->
+                    new Command.UpdateDescription(
+                            new CollectionId(message.getUpdateDescription().getCollectionId()),
+                            message.getUpdateDescription().getDescription());
             case ALLOCATE_IDS -> {
                 var allocate = message.getAllocateIds();
-                yield new Command.AllocateIds(new CollectionId(allocate.getCollectionId()), allocate.getCount(), allocate.getAtLeast());
+                yield new Command.AllocateIds(
+                        new CollectionId(allocate.getCollectionId()),
+                        allocate.getCount(),
+                        allocate.getAtLeast());
             }
-            case ADD_GROUP -> new Command.AddGroup(
-                    new ShardGroupId(message.getAddGroup().getGroup()), message.getAddGroup().getPrimary(), message.getAddGroup().getReplicasList());
-            case ADD_REPLICA -> new Command.AddReplica(new ShardGroupId(message.getAddReplica().getGroup()), message.getAddReplica().getUri());
-            case REMOVE_REPLICA -> new Command.RemoveReplica(new ShardGroupId(message.getRemoveReplica().getGroup()), message.getRemoveReplica().getUri());
-            case MOVE_MEMBER -> decodePromotion(message.getMoveMember().getMember(), (group, member, expected, seen) ->
-                    new Command.MoveMember(group, member, message.getMoveMember().getUri(), expected, seen));
-            case SET_MIN_ACTIVE_MEMBERS -> new Command.SetMinActiveMembers(message.getSetMinActiveMembers());
+            case ADD_GROUP ->
+                    new Command.AddGroup(
+                            new ShardGroupId(message.getAddGroup().getGroup()),
+                            message.getAddGroup().getPrimary(),
+                            message.getAddGroup().getReplicasList());
+            case ADD_REPLICA ->
+                    new Command.AddReplica(
+                            new ShardGroupId(message.getAddReplica().getGroup()),
+                            message.getAddReplica().getUri());
+            case REMOVE_REPLICA ->
+                    new Command.RemoveReplica(
+                            new ShardGroupId(message.getRemoveReplica().getGroup()),
+                            message.getRemoveReplica().getUri());
+            case MOVE_MEMBER ->
+                    decodePromotion(
+                            message.getMoveMember().getMember(),
+                            (group, member, expected, seen) ->
+                                    new Command.MoveMember(
+                                            group,
+                                            member,
+                                            message.getMoveMember().getUri(),
+                                            expected,
+                                            seen));
+            case SET_MIN_ACTIVE_MEMBERS ->
+                    new Command.SetMinActiveMembers(message.getSetMinActiveMembers());
             case BIND_NODE -> {
                 var bind = message.getBindNode();
-                yield new Command.BindNode(new ShardGroupId(bind.getGroup()), bind.getUri(), new NodeId(bind.getNodeId()));
+                yield new Command.BindNode(
+                        new ShardGroupId(bind.getGroup()),
+                        bind.getUri(),
+                        new NodeId(bind.getNodeId()));
             }
-            case PROMOTE -> decodePromotion(message.getPromote(), (group, candidate, expected, seen) ->
-                    new Command.Promote(group, candidate, expected, seen, new Lsn(message.getPromote().getCommittedLsn())));
+            case PROMOTE ->
+                    decodePromotion(
+                            message.getPromote(),
+                            (group, candidate, expected, seen) ->
+                                    new Command.Promote(
+                                            group,
+                                            candidate,
+                                            expected,
+                                            seen,
+                                            new Lsn(message.getPromote().getCommittedLsn())));
             case SWITCH_OVER -> decodePromotion(message.getSwitchOver(), Command.SwitchOver::new);
-            case FORCE_PROMOTE -> decodePromotion(message.getForcePromote(), Command.ForcePromote::new);
+            case FORCE_PROMOTE ->
+                    decodePromotion(message.getForcePromote(), Command.ForcePromote::new);
             case MARK_ACTIVE -> decodeMark(message.getMarkActive(), Command.MarkActive::new);
-            case MARK_STALE -> decodeMark(message.getMarkStale(), (group, member, epoch, version) ->
-                    new Command.MarkStale(group, member, epoch, version, new Lsn(message.getMarkStale().getCommittedLsn())));
+            case MARK_STALE ->
+                    decodeMark(
+                            message.getMarkStale(),
+                            (group, member, epoch, version) ->
+                                    new Command.MarkStale(
+                                            group,
+                                            member,
+                                            epoch,
+                                            version,
+                                            new Lsn(message.getMarkStale().getCommittedLsn())));
             case ACQUIRE_LEASE -> {
                 var acquire = message.getAcquireLease();
-                yield new Command.AcquireLease(ImageWire.holder(acquire.getHolder()), new LeaseEpoch(acquire.getSeenEpoch()), acquire.getRenewalsSeen());
+                yield new Command.AcquireLease(
+                        ImageWire.holder(acquire.getHolder()),
+                        new LeaseEpoch(acquire.getSeenEpoch()),
+                        acquire.getRenewalsSeen());
             }
-            case RENEW_LEASE -> new Command.RenewLease(ImageWire.holder(message.getRenewLease().getHolder()), new LeaseEpoch(message.getRenewLease().getEpoch()));
+            case RENEW_LEASE ->
+                    new Command.RenewLease(
+                            ImageWire.holder(message.getRenewLease().getHolder()),
+                            new LeaseEpoch(message.getRenewLease().getEpoch()));
             case RELEASE_LEASE ->
-                new Command.ReleaseLease(ImageWire.holder(message.getReleaseLease().getHolder()), new LeaseEpoch(message.getReleaseLease().getEpoch()));
+                    new Command.ReleaseLease(
+                            ImageWire.holder(message.getReleaseLease().getHolder()),
+                            new LeaseEpoch(message.getReleaseLease().getEpoch()));
             case ANNOUNCE_COORDINATOR ->
-                new Command.AnnounceCoordinator(ImageWire.holder(message.getAnnounceCoordinator().getProcess()), message.getAnnounceCoordinator().getUri());
+                    new Command.AnnounceCoordinator(
+                            ImageWire.holder(message.getAnnounceCoordinator().getProcess()),
+                            message.getAnnounceCoordinator().getUri());
             case RETIRE_COORDINATOR ->
-                new Command.RetireCoordinator(ImageWire.holder(message.getRetireCoordinator().getProcess()), message.getRetireCoordinator().getAnnouncements());
-            case KIND_NOT_SET -> throw new IllegalArgumentException("unknown metadata command type; the sender may run a newer version");
+                    new Command.RetireCoordinator(
+                            ImageWire.holder(message.getRetireCoordinator().getProcess()),
+                            message.getRetireCoordinator().getAnnouncements());
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "unknown metadata command type; the sender may run a newer version");
         };
     }
 
     private static MetadataCommand.DeclareCollection declare(Command.DeclareCollection declare) {
         CollectionSpec spec = declare.spec();
-        var out = MetadataCommand.DeclareCollection.newBuilder()
-                .setDatabase(declare.name().database())
-                .setCollection(declare.name().collection())
-                .setDimension(spec.dimension())
-                .setElementType(Wire.elementType(spec.elementType()));
+        var out =
+                MetadataCommand.DeclareCollection.newBuilder()
+                        .setDatabase(declare.name().database())
+                        .setCollection(declare.name().collection())
+                        .setDimension(spec.dimension())
+                        .setElementType(Wire.elementType(spec.elementType()));
         if (spec.description() != null) out.setDescription(spec.description());
         if (declare.indexMode() != null) out.setIndexMode(declare.indexMode().text());
         return out.build();
@@ -139,11 +260,14 @@ public final class CommandWire {
         return new Command.DeclareCollection(
                 new CollectionName(message.getDatabase(), message.getCollection()),
                 new CollectionSpec(
-                        message.getDimension(), Wire.elementType(message.getElementType()), message.hasDescription() ? message.getDescription() : null),
+                        message.getDimension(),
+                        Wire.elementType(message.getElementType()),
+                        message.hasDescription() ? message.getDescription() : null),
                 message.hasIndexMode() ? ImageWire.mode(message.getIndexMode()) : null);
     }
 
-    private static MetadataCommand.Promote promote(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) {
+    private static MetadataCommand.Promote promote(
+            ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen) {
         return MetadataCommand.Promote.newBuilder()
                 .setGroup(group.value())
                 .setCandidate(ImageWire.member(candidate))
@@ -156,13 +280,17 @@ public final class CommandWire {
         Command of(ShardGroupId group, MemberImage candidate, Epoch expected, Epoch seen);
     }
 
-    private static Command decodePromotion(MetadataCommand.Promote message, PromotionFactory factory) {
+    private static Command decodePromotion(
+            MetadataCommand.Promote message, PromotionFactory factory) {
         return factory.of(
-                new ShardGroupId(message.getGroup()), ImageWire.member(message.getCandidate()),
-                new Epoch(message.getExpectedEpoch()), new Epoch(message.getSeenEpoch()));
+                new ShardGroupId(message.getGroup()),
+                ImageWire.member(message.getCandidate()),
+                new Epoch(message.getExpectedEpoch()),
+                new Epoch(message.getSeenEpoch()));
     }
 
-    private static MetadataCommand.Mark mark(ShardGroupId group, MemberImage member, Epoch epoch, long version) {
+    private static MetadataCommand.Mark mark(
+            ShardGroupId group, MemberImage member, Epoch epoch, long version) {
         return MetadataCommand.Mark.newBuilder()
                 .setGroup(group.value())
                 .setMember(ImageWire.member(member))
@@ -176,6 +304,10 @@ public final class CommandWire {
     }
 
     private static Command decodeMark(MetadataCommand.Mark message, MarkFactory factory) {
-        return factory.of(new ShardGroupId(message.getGroup()), ImageWire.member(message.getMember()), new Epoch(message.getEpoch()), message.getVersion());
+        return factory.of(
+                new ShardGroupId(message.getGroup()),
+                ImageWire.member(message.getMember()),
+                new Epoch(message.getEpoch()),
+                message.getVersion());
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.metadata.wire;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
@@ -30,32 +31,42 @@ import io.lynse.wire.v1.MetadataLease;
 import io.lynse.wire.v1.MetadataMember;
 import io.lynse.wire.v1.MetadataReplica;
 import io.lynse.wire.v1.MetadataReplicaState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** Converts {@link ClusterImage} and its parts to and from protobuf. Decoding throws IllegalArgumentException for a malformed message. */
+/**
+ * Converts {@link ClusterImage} and its parts to and from protobuf. Decoding throws
+ * IllegalArgumentException for a malformed message.
+ */
 public final class ImageWire {
 
     private ImageWire() {}
 
     public static MetadataImage image(ClusterImage image) {
-        var out = MetadataImage.newBuilder()
-                .setClusterId(image.clusterId())
-                .setMetaEpoch(image.metaEpoch())
-                .setBucketCount(image.bucketCount())
-                .setWriteMirrorReplicas(image.durability().synchronous())
-                .setMinActiveMembers(image.durability().minActiveMembers())
-                .addAllDatabases(image.databases())
-                .setNextCollectionId(image.nextCollectionId())
-                .setLease(lease(image.lease()));
-        image.collections().values().forEach(collection -> out.addCollections(collection(collection)));
+        var out =
+                MetadataImage.newBuilder()
+                        .setClusterId(image.clusterId())
+                        .setMetaEpoch(image.metaEpoch())
+                        .setBucketCount(image.bucketCount())
+                        .setWriteMirrorReplicas(image.durability().synchronous())
+                        .setMinActiveMembers(image.durability().minActiveMembers())
+                        .addAllDatabases(image.databases())
+                        .setNextCollectionId(image.nextCollectionId())
+                        .setLease(lease(image.lease()));
+        image.collections()
+                .values()
+                .forEach(collection -> out.addCollections(collection(collection)));
         image.groups().values().forEach(group -> out.addGroups(group(group)));
-        image.coordinators().values().forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
+        image.coordinators()
+                .values()
+                .forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
         return out.build();
     }
 
@@ -76,22 +87,31 @@ public final class ImageWire {
             coordinators.put(coordinator.process(), coordinator);
         }
         return new ClusterImage(
-                message.getClusterId(), message.getMetaEpoch(), message.getBucketCount(),
-                new Durability(message.getWriteMirrorReplicas(), Math.max(1, message.getMinActiveMembers())),
-                new TreeSet<>(message.getDatabasesList()), collections, groups, message.getNextCollectionId(), lease(message.getLease()),
+                message.getClusterId(),
+                message.getMetaEpoch(),
+                message.getBucketCount(),
+                new Durability(
+                        message.getWriteMirrorReplicas(),
+                        Math.max(1, message.getMinActiveMembers())),
+                new TreeSet<>(message.getDatabasesList()),
+                collections,
+                groups,
+                message.getNextCollectionId(),
+                lease(message.getLease()),
                 coordinators);
     }
 
     static MetadataCollection collection(CollectionImage collection) {
-        var out = MetadataCollection.newBuilder()
-                .setId(collection.id().value())
-                .setDatabase(collection.name().database())
-                .setCollection(collection.name().collection())
-                .setDimension(collection.dimension())
-                .setElementType(Wire.elementType(collection.elementType()))
-                .setIndexParametersJson(collection.indexParameters())
-                .setBuckets(buckets(collection.table()))
-                .setNextId(collection.nextId());
+        var out =
+                MetadataCollection.newBuilder()
+                        .setId(collection.id().value())
+                        .setDatabase(collection.name().database())
+                        .setCollection(collection.name().collection())
+                        .setDimension(collection.dimension())
+                        .setElementType(Wire.elementType(collection.elementType()))
+                        .setIndexParametersJson(collection.indexParameters())
+                        .setBuckets(buckets(collection.table()))
+                        .setNextId(collection.nextId());
         if (collection.description() != null) out.setDescription(collection.description());
         if (collection.indexMode() != null) out.setIndexMode(collection.indexMode().text());
         return out.build();
@@ -111,44 +131,59 @@ public final class ImageWire {
     }
 
     static IndexMode mode(String text) {
-        return IndexMode.parse(text).orElseThrow(() -> new IllegalArgumentException("unknown index mode: " + text));
+        return IndexMode.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("unknown index mode: " + text));
     }
 
-    /** Encodes a bucket table. Nearly all tables are striped, and those need only the group names and the bucket count. */
+    /**
+     * Encodes a bucket table. Nearly all tables are striped, and those need only the group names
+     * and the bucket count.
+     */
     private static MetadataBuckets buckets(BucketTable table) {
         var out = MetadataBuckets.newBuilder().setCount(table.bucketCount());
         table.groups().forEach(group -> out.addGroups(group.value()));
         if (!table.equals(BucketTable.striped(table.groups(), table.bucketCount()))) {
             var numbers = ByteBuffer.allocate(table.bucketCount() * Short.BYTES);
-            for (int bucket = 0; bucket < table.bucketCount(); bucket++) numbers.putShort((short) table.groupNumberOf(bucket));
+            for (int bucket = 0; bucket < table.bucketCount(); bucket++) {
+                numbers.putShort((short) table.groupNumberOf(bucket));
+            }
             out.setNumbers(ByteString.copyFrom(numbers.flip()));
         }
         return out.build();
     }
 
     private static BucketTable buckets(MetadataBuckets message) {
-        List<ShardGroupId> groups = message.getGroupsList().stream().map(ShardGroupId::new).toList();
+        List<ShardGroupId> groups =
+                message.getGroupsList().stream().map(ShardGroupId::new).toList();
         if (message.getNumbers().isEmpty()) return BucketTable.striped(groups, message.getCount());
         ByteBuffer numbers = message.getNumbers().asReadOnlyByteBuffer();
         if (numbers.remaining() != message.getCount() * Short.BYTES) {
-            throw new IllegalArgumentException("a table of " + message.getCount() + " buckets cannot have " + numbers.remaining() + " bytes");
+            throw new IllegalArgumentException(
+                    "a table of "
+                            + message.getCount()
+                            + " buckets cannot have "
+                            + numbers.remaining()
+                            + " bytes");
         }
         var byBucket = new ArrayList<ShardGroupId>(message.getCount());
         while (numbers.hasRemaining()) {
             short number = numbers.getShort();
-            if (number < 0 || number >= groups.size()) throw new IllegalArgumentException("a bucket table has no group " + number);
+            if (number < 0 || number >= groups.size()) {
+                throw new IllegalArgumentException("a bucket table has no group " + number);
+            }
             byBucket.add(groups.get(number));
         }
         return BucketTable.of(byBucket);
     }
 
     static MetadataGroup group(ShardGroupImage group) {
-        var out = MetadataGroup.newBuilder()
-                .setGroup(group.id().value())
-                .setPrimary(member(group.primary()))
-                .setEpoch(group.epoch().value())
-                .setVersion(group.version())
-                .setFloorLsn(group.floor().value());
+        var out =
+                MetadataGroup.newBuilder()
+                        .setGroup(group.id().value())
+                        .setPrimary(member(group.primary()))
+                        .setEpoch(group.epoch().value())
+                        .setVersion(group.version())
+                        .setFloorLsn(group.floor().value());
         group.replicas().forEach(replica -> out.addReplicas(replica(replica)));
         return out.build();
     }
@@ -164,7 +199,10 @@ public final class ImageWire {
     }
 
     static MetadataReplica replica(ReplicaImage replica) {
-        return MetadataReplica.newBuilder().setMember(member(replica.member())).setState(state(replica.state())).build();
+        return MetadataReplica.newBuilder()
+                .setMember(member(replica.member()))
+                .setState(state(replica.state()))
+                .build();
     }
 
     static ReplicaImage replica(MetadataReplica message) {
@@ -179,7 +217,8 @@ public final class ImageWire {
     }
 
     static MemberImage member(MetadataMember message) {
-        return new MemberImage(message.getUri(), message.hasNodeId() ? new NodeId(message.getNodeId()) : null);
+        return new MemberImage(
+                message.getUri(), message.hasNodeId() ? new NodeId(message.getNodeId()) : null);
     }
 
     static MetadataReplicaState state(ReplicaState state) {
@@ -195,19 +234,24 @@ public final class ImageWire {
             case ACTIVE -> ReplicaState.ACTIVE;
             case STALE -> ReplicaState.STALE;
             case SYNCING -> ReplicaState.SYNCING;
-            case METADATA_REPLICA_STATE_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a replica has no state");
+            case METADATA_REPLICA_STATE_UNSPECIFIED, UNRECOGNIZED ->
+                    throw new IllegalArgumentException("a replica has no state");
         };
     }
 
     static MetadataLease lease(LeaseImage lease) {
-        var out = MetadataLease.newBuilder().setEpoch(lease.epoch().value()).setRenewals(lease.renewals());
+        var out =
+                MetadataLease.newBuilder()
+                        .setEpoch(lease.epoch().value())
+                        .setRenewals(lease.renewals());
         LeaseImage.Holder holder = lease.holder();
         if (holder != null) out.setHolder(holder(holder));
         return out.build();
     }
 
     static LeaseImage lease(MetadataLease message) {
-        LeaseImage.@Nullable Holder holder = message.hasHolder() ? holder(message.getHolder()) : null;
+        LeaseImage.@Nullable Holder holder =
+                message.hasHolder() ? holder(message.getHolder()) : null;
         return new LeaseImage(new LeaseEpoch(message.getEpoch()), holder, message.getRenewals());
     }
 
@@ -220,11 +264,15 @@ public final class ImageWire {
     }
 
     static CoordinatorImage coordinator(MetadataCoordinator message) {
-        return new CoordinatorImage(holder(message.getProcess()), message.getUri(), message.getAnnouncements());
+        return new CoordinatorImage(
+                holder(message.getProcess()), message.getUri(), message.getAnnouncements());
     }
 
     static MetadataHolder holder(LeaseImage.Holder holder) {
-        return MetadataHolder.newBuilder().setCoordinator(holder.coordinator()).setIncarnation(holder.incarnation()).build();
+        return MetadataHolder.newBuilder()
+                .setCoordinator(holder.coordinator())
+                .setIncarnation(holder.incarnation())
+                .build();
     }
 
     static LeaseImage.Holder holder(MetadataHolder message) {

@@ -1,4 +1,7 @@
-/** Protobuf encodings of the cluster image, commands and changes, for the metadata log, snapshots, and updates sent to followers. */
+/**
+ * Protobuf encodings of the cluster image, commands and changes, for the metadata log, snapshots,
+ * and updates sent to followers.
+ */
 @NullMarked
 package io.lynse.metadata.wire;
 

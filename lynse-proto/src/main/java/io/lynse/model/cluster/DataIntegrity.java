@@ -4,11 +4,17 @@ package io.lynse.model.cluster;
 public enum DataIntegrity {
     /** The data is intact: no corruption is known. */
     WHOLE("whole"),
-    /** Some data is corrupt, but the log is intact. Entries can be appended and applied, and the remaining data can be read. */
+    /**
+     * Some data is corrupt, but the log is intact. Entries can be appended and applied, and the
+     * remaining data can be read.
+     */
     DAMAGED("damaged"),
     /** The log or the catalog is corrupt. The member serves nothing. */
     LOST("lost"),
-    /** An fsync failed, so the disk contents since the previous fsync are unknown. The member serves nothing until it restarts. */
+    /**
+     * An fsync failed, so the disk contents since the previous fsync are unknown. The member serves
+     * nothing until it restarts.
+     */
     UNCERTAIN("uncertain");
 
     private final String text;
@@ -22,7 +28,10 @@ public enum DataIntegrity {
         return text;
     }
 
-    /** Parses a {@link #text}. An unknown or empty value, such as from an older node, is treated as intact. */
+    /**
+     * Parses a {@link #text}. An unknown or empty value, such as from an older node, is treated as
+     * intact.
+     */
     public static DataIntegrity named(String text) {
         for (DataIntegrity state : values()) {
             if (state.text.equals(text)) return state;

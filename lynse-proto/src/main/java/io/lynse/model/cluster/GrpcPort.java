@@ -1,6 +1,9 @@
 package io.lynse.model.cluster;
 
-/** Maps between HTTP and gRPC ports. The gRPC port is the HTTP port plus 10000, or minus 10000 if the sum would exceed 65535. */
+/**
+ * Maps between HTTP and gRPC ports. The gRPC port is the HTTP port plus 10000, or minus 10000 if
+ * the sum would exceed 65535.
+ */
 public final class GrpcPort {
 
     private static final int OFFSET = 10_000;
@@ -14,7 +17,9 @@ public final class GrpcPort {
      * @throws IllegalArgumentException if {@code httpPort} is not a valid port
      */
     public static int of(int httpPort) {
-        if (httpPort < 1 || httpPort > PORT_MAX) throw new IllegalArgumentException("not a port: " + httpPort);
+        if (httpPort < 1 || httpPort > PORT_MAX) {
+            throw new IllegalArgumentException("not a port: " + httpPort);
+        }
         return httpPort + OFFSET <= PORT_MAX ? httpPort + OFFSET : httpPort - OFFSET;
     }
 

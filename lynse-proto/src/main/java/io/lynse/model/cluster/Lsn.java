@@ -1,6 +1,9 @@
 package io.lynse.model.cluster;
 
-/** A log sequence number: a position in a shard group's log. LSNs start at 1 and have no gaps. {@link #NONE} precedes the first entry. */
+/**
+ * A log sequence number: a position in a shard group's log. LSNs start at 1 and have no gaps.
+ * {@link #NONE} precedes the first entry.
+ */
 public record Lsn(long value) implements Comparable<Lsn> {
 
     public static final Lsn NONE = new Lsn(0);

@@ -23,7 +23,10 @@ public enum RaftRole {
         return NONE;
     }
 
-    /** Returns the lower-case name that appears in JSON, gRPC and logs. It is empty for {@link #NONE}. */
+    /**
+     * Returns the lower-case name that appears in JSON, gRPC and logs. It is empty for {@link
+     * #NONE}.
+     */
     @Override
     public String toString() {
         return this == NONE ? "" : name().toLowerCase(Locale.ROOT);

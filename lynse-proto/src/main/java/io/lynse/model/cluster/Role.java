@@ -10,7 +10,10 @@ public enum Role {
     PRIMARY,
     REPLICA;
 
-    /** Parses the role in a probe response. An unknown name gives {@link #REPLICA}, which implies no right to write. */
+    /**
+     * Parses the role in a probe response. An unknown name gives {@link #REPLICA}, which implies no
+     * right to write.
+     */
     public static Role parse(String text) {
         for (Role role : values()) {
             if (role.text().equals(text)) return role;

@@ -4,7 +4,9 @@ package io.lynse.model.cluster;
 public record ShardGroupId(String value) {
 
     public ShardGroupId {
-        if (value.isBlank()) throw new IllegalArgumentException("a shard group name must not be blank");
+        if (value.isBlank()) {
+            throw new IllegalArgumentException("a shard group name must not be blank");
+        }
     }
 
     @Override

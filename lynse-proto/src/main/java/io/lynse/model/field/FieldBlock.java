@@ -2,15 +2,20 @@ package io.lynse.model.field;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.ByteRuns;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of all rows of a batch, in row order. Each row has a record: a presence byte (0 for absent, 1 for present), followed by an LDBF1 object if present. An empty block means that the fields of every row are absent.
+ * The fields of all rows of a batch, in row order. Each row has a record: a presence byte (0 for
+ * absent, 1 for present), followed by an LDBF1 object if present. An empty block means that the
+ * fields of every row are absent.
+ *
  * <p>Record offsets are computed once, so a row is located in constant time.
  */
 public final class FieldBlock {
@@ -33,8 +38,12 @@ public final class FieldBlock {
      */
     public static FieldBlock checked(ByteBuffer records, int rows) {
         if (!records.hasRemaining()) return NONE;
-        // A record takes at least one byte, so an impossible row count is rejected before any allocation.
-        if (rows < 0 || rows > records.remaining()) throw new FieldFormatException(records.remaining() + " bytes cannot hold " + rows + " records");
+        // A record takes at least one byte, so an impossible row count is rejected before any
+        // allocation.
+        if (rows < 0 || rows > records.remaining()) {
+            throw new FieldFormatException(
+                    records.remaining() + " bytes cannot hold " + rows + " records");
+        }
         ByteBuffer in = records.slice().order(ByteOrder.LITTLE_ENDIAN);
         int[] starts = new int[rows + 1];
         for (int row = 0; row < rows; row++) {
@@ -62,8 +71,11 @@ public final class FieldBlock {
         for (int row = 0; row < fields.size(); row++) {
             starts[row] = out.size();
             Fields rowFields = fields.get(row);
-            if (rowFields == null) out.absent();
-            else out.present(rowFields);
+            if (rowFields == null) {
+                out.absent();
+            } else {
+                out.present(rowFields);
+            }
         }
         starts[fields.size()] = out.size();
         return new FieldBlock(out.toBuffer(), starts);
@@ -104,7 +116,10 @@ public final class FieldBlock {
          * @throws IllegalStateException if fewer rows were added than declared
          */
         public FieldBlock build() {
-            if (rows != starts.length - 1) throw new IllegalStateException("Expected " + (starts.length - 1) + " rows, but got " + rows);
+            if (rows != starts.length - 1) {
+                throw new IllegalStateException(
+                        "Expected " + (starts.length - 1) + " rows, but got " + rows);
+            }
             return rows == 0 ? NONE : new FieldBlock(out.toBuffer(), starts);
         }
     }
@@ -121,7 +136,10 @@ public final class FieldBlock {
         return Fields.trusted(encoded);
     }
 
-    /** Returns the records of the given rows, in that order. Returns no bytes if this block is {@link #NONE}. */
+    /**
+     * Returns the records of the given rows, in that order. Returns no bytes if this block is
+     * {@link #NONE}.
+     */
     public ByteRuns bytes(int[] rows) {
         var runs = new ByteRuns.Builder(records, rows.length);
         if (isNone()) return runs.build();
@@ -146,7 +164,9 @@ public final class FieldBlock {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof FieldBlock that && records.equals(that.records) && Arrays.equals(starts, that.starts);
+        return other instanceof FieldBlock that
+                && records.equals(that.records)
+                && Arrays.equals(starts, that.starts);
     }
 
     @Override

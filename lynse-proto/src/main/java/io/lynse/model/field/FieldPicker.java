@@ -1,13 +1,17 @@
 package io.lynse.model.field;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** Reads the same few fields from many rows and skips all other fields. This class is not thread-safe. */
+/**
+ * Reads the same few fields from many rows and skips all other fields. This class is not
+ * thread-safe.
+ */
 public final class FieldPicker {
 
     private final byte[][] names;
@@ -19,7 +23,10 @@ public final class FieldPicker {
      * @param names the distinct field names to read
      */
     public FieldPicker(List<String> names) {
-        this.names = names.stream().map(name -> name.getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new);
+        this.names =
+                names.stream()
+                        .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                        .toArray(byte[][]::new);
         this.values = new Object[this.names.length];
     }
 
@@ -27,11 +34,16 @@ public final class FieldPicker {
      * Reads the fields of one row.
      *
      * @param encoded contains the row's {@link Fields#encoded} bytes at offset {@code from}
-     * @return one value per name, with the types of {@link Fields#toMap}; null for a missing or null field. The next call overwrites the array.
+     * @return one value per name, with the types of {@link Fields#toMap}; null for a missing or
+     *     null field. The next call overwrites the array.
      */
     public @Nullable Object[] pick(byte[] encoded, int from) {
         Arrays.fill(values, null);
-        FieldReader.pick(ByteBuffer.wrap(encoded, from, encoded.length - from).order(ByteOrder.LITTLE_ENDIAN), names, values);
+        FieldReader.pick(
+                ByteBuffer.wrap(encoded, from, encoded.length - from)
+                        .order(ByteOrder.LITTLE_ENDIAN),
+                names,
+                values);
         return values;
     }
 }

@@ -1,5 +1,7 @@
 package io.lynse.model.field;
 
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -10,9 +12,11 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** Reads and validates LDBF1 objects. Each method advances the buffer past the bytes that it read. Lengths are validated, except by {@link #pick}. */
+/**
+ * Reads and validates LDBF1 objects. Each method advances the buffer past the bytes that it read.
+ * Lengths are validated, except by {@link #pick}.
+ */
 final class FieldReader {
 
     private FieldReader() {}
@@ -35,15 +39,19 @@ final class FieldReader {
     }
 
     /**
-     * Reads the named values from an object that was validated when it was written. If a name occurs twice, the last value wins.
+     * Reads the named values from an object that was validated when it was written. If a name
+     * occurs twice, the last value wins.
      *
      * @param into receives one value per name
      */
     static void pick(ByteBuffer in, byte[][] names, @Nullable Object[] into) {
         for (int left = in.getInt(); left > 0; left--) {
             int wanted = indexOf(in, names);
-            if (wanted < 0) skipValueUnchecked(in);
-            else into[wanted] = value(in, 1);
+            if (wanted < 0) {
+                skipValueUnchecked(in);
+            } else {
+                into[wanted] = value(in, 1);
+            }
         }
     }
 
@@ -53,7 +61,10 @@ final class FieldReader {
         int start = in.position();
         in.position(start + length);
         for (int i = 0; i < names.length; i++) {
-            if (names[i].length == length && Arrays.equals(names[i], 0, length, in.array(), start, start + length)) return i;
+            if (names[i].length == length
+                    && Arrays.equals(names[i], 0, length, in.array(), start, start + length)) {
+                return i;
+            }
         }
         return -1;
     }
@@ -138,10 +149,15 @@ final class FieldReader {
         }
     }
 
-    /** Reads a count of items of at least {@code bytesEach} bytes. An impossible count is rejected before any allocation. */
+    /**
+     * Reads a count of items of at least {@code bytesEach} bytes. An impossible count is rejected
+     * before any allocation.
+     */
     private static int count(ByteBuffer in, int bytesEach) {
         long count = Integer.toUnsignedLong(in.getInt());
-        if (count * bytesEach > in.remaining()) throw new FieldFormatException("the payload ends early");
+        if (count * bytesEach > in.remaining()) {
+            throw new FieldFormatException("the payload ends early");
+        }
         return (int) count;
     }
 
@@ -158,7 +174,10 @@ final class FieldReader {
         ByteBuffer bytes = stringBytes(in);
         for (int i = bytes.position(); i < bytes.limit(); i++) {
             if (bytes.get(i) < 0) { // only non-ASCII text needs the decoder
-                string(in.duplicate().order(in.order()).position(in.position() - bytes.remaining() - 4));
+                string(
+                        in.duplicate()
+                                .order(in.order())
+                                .position(in.position() - bytes.remaining() - 4));
                 return;
             }
         }
@@ -186,6 +205,8 @@ final class FieldReader {
     }
 
     private static void checkDepth(int depth) {
-        if (depth > Tag.DEPTH_MAX) throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
+        if (depth > Tag.DEPTH_MAX) {
+            throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
+        }
     }
 }

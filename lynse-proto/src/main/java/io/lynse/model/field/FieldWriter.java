@@ -2,16 +2,20 @@ package io.lynse.model.field;
 
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.RowId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Writes LDBF1 values to a growing buffer. A parser can stream into it: {@link #begin} reserves space for the count, and {@link #end} fills it in.
+ * Writes LDBF1 values to a growing buffer. A parser can stream into it: {@link #begin} reserves
+ * space for the count, and {@link #end} fills it in.
+ *
  * <p>This class is not thread-safe.
  */
 public final class FieldWriter {
@@ -34,7 +38,9 @@ public final class FieldWriter {
         out = memory.allocate(INITIAL_BYTES);
     }
 
-    /** Writes the record of a row whose fields are absent. An upsert then keeps the stored fields. */
+    /**
+     * Writes the record of a row whose fields are absent. An upsert then keeps the stored fields.
+     */
     public FieldWriter absent() {
         return put((byte) 0);
     }
@@ -59,7 +65,9 @@ public final class FieldWriter {
      * @throws FieldFormatException if the nesting is deeper than LDBF1 allows
      */
     public int begin() {
-        if (++depth > Tag.DEPTH_MAX) throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
+        if (++depth > Tag.DEPTH_MAX) {
+            throw new FieldFormatException("nested deeper than " + Tag.DEPTH_MAX);
+        }
         int offset = out.position();
         ensureCapacity(Integer.BYTES).putInt(0);
         return offset;
@@ -75,7 +83,9 @@ public final class FieldWriter {
         return begin();
     }
 
-    /** Ends the object or array that began at {@code offset} and has {@code count} pairs or values. */
+    /**
+     * Ends the object or array that began at {@code offset} and has {@code count} pairs or values.
+     */
     public void end(int offset, int count) {
         out.putInt(offset, count);
         depth--;
@@ -132,10 +142,11 @@ public final class FieldWriter {
 
     void object(Map<String, ? extends @Nullable Object> values) {
         int offset = begin();
-        values.forEach((name, value) -> {
-            name(name);
-            value(value);
-        });
+        values.forEach(
+                (name, value) -> {
+                    name(name);
+                    value(value);
+                });
         end(offset, values.size());
     }
 
@@ -159,7 +170,9 @@ public final class FieldWriter {
                 put(Tag.OBJECT);
                 object((Map<String, ? extends @Nullable Object>) values);
             }
-            default -> throw new FieldFormatException("unsupported field value type: " + value.getClass().getSimpleName());
+            default ->
+                    throw new FieldFormatException(
+                            "unsupported field value type: " + value.getClass().getSimpleName());
         }
     }
 
@@ -179,8 +192,11 @@ public final class FieldWriter {
     }
 
     private void text(String value) {
-        // An unpaired surrogate has no UTF-8 encoding, and would silently be stored as a question mark.
-        if (!RowId.isUnicode(value)) throw new FieldFormatException("a string must be valid Unicode");
+        // An unpaired surrogate has no UTF-8 encoding, and would silently be stored as a question
+        // mark.
+        if (!RowId.isUnicode(value)) {
+            throw new FieldFormatException("a string must be valid Unicode");
+        }
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         ensureCapacity(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes);
     }
@@ -192,8 +208,16 @@ public final class FieldWriter {
 
     private ByteBuffer ensureCapacity(int bytes) {
         if (out.remaining() < bytes) {
-            int capacity = Math.max(Math.addExact(out.position(), bytes), (int) Math.min(out.capacity() * 2L, Integer.MAX_VALUE - 8));
-            out = memory != null ? memory.grow(out, capacity) : ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(out.flip());
+            int capacity =
+                    Math.max(
+                            Math.addExact(out.position(), bytes),
+                            (int) Math.min(out.capacity() * 2L, Integer.MAX_VALUE - 8));
+            out =
+                    memory != null
+                            ? memory.grow(out, capacity)
+                            : ByteBuffer.allocate(capacity)
+                                    .order(ByteOrder.LITTLE_ENDIAN)
+                                    .put(out.flip());
         }
         return out;
     }

@@ -1,12 +1,16 @@
 package io.lynse.model.field;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
-/** The metadata fields of one row. The typed JSON values are stored as an LDBF1 object and decoded only on demand. If a name occurs twice, the last value wins. */
+/**
+ * The metadata fields of one row. The typed JSON values are stored as an LDBF1 object and decoded
+ * only on demand. If a name occurs twice, the last value wins.
+ */
 public final class Fields {
 
     public static final Fields EMPTY = new Fields(new byte[4]);
@@ -29,7 +33,10 @@ public final class Fields {
         return new Fields(encoded);
     }
 
-    /** Wraps bytes from {@link #encoded()} without validation. They may have passed through the log or the disk. */
+    /**
+     * Wraps bytes from {@link #encoded()} without validation. They may have passed through the log
+     * or the disk.
+     */
     public static Fields trusted(byte[] encoded) {
         return encoded.length == 4 ? EMPTY : new Fields(encoded);
     }
@@ -37,7 +44,8 @@ public final class Fields {
     /**
      * Encodes the given values.
      *
-     * @param values each is null, a Boolean, Integer, Long, BigInteger of up to 64 unsigned bits, Float, Double or String, or a List or Map of these
+     * @param values each is null, a Boolean, Integer, Long, BigInteger of up to 64 unsigned bits,
+     *     Float, Double or String, or a List or Map of these
      * @throws FieldFormatException if a value has another type or is not finite
      */
     public static Fields of(Map<String, ? extends @Nullable Object> values) {
@@ -56,7 +64,10 @@ public final class Fields {
         return encoded;
     }
 
-    /** Returns the values by name, in order of first occurrence. The types are those that {@link #of} accepts, with integers as Long or BigInteger. */
+    /**
+     * Returns the values by name, in order of first occurrence. The types are those that {@link
+     * #of} accepts, with integers as Long or BigInteger.
+     */
     public Map<String, @Nullable Object> toMap() {
         return FieldReader.object(ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN));
     }

@@ -1,6 +1,7 @@
 package io.lynse.model.index;
 
 import io.lynse.model.index.IndexMode.Family;
+
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -8,7 +9,10 @@ import java.util.Set;
 
 /** An index build parameter, with its valid range and the index families to which it applies. */
 public enum IndexParameter {
-    /** The number of neighbors per node on the upper levels of the graph. The lowest level has twice as many. */
+    /**
+     * The number of neighbors per node on the upper levels of the graph. The lowest level has twice
+     * as many.
+     */
     M(1, 512, Family.HNSW),
     /** The number of candidates considered when choosing the neighbors of a new node. */
     EF_CONSTRUCTION(1, 3_200, Family.HNSW),
@@ -63,14 +67,25 @@ public enum IndexParameter {
         return integer;
     }
 
-    /** Returns whether the value is valid: an integer within the bounds or, for a real-valued parameter, a finite number of at least the minimum. */
+    /**
+     * Returns whether the value is valid: an integer within the bounds or, for a real-valued
+     * parameter, a finite number of at least the minimum.
+     */
     boolean allows(Object value) {
-        if (!integer) return value instanceof Number number && number.doubleValue() >= REAL_MIN && Double.isFinite(number.doubleValue());
-        return (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() >= min && ((Number) value).longValue() <= max;
+        if (!integer) {
+            return value instanceof Number number
+                    && number.doubleValue() >= REAL_MIN
+                    && Double.isFinite(number.doubleValue());
+        }
+        return (value instanceof Long || value instanceof Integer)
+                && ((Number) value).longValue() >= min
+                && ((Number) value).longValue() <= max;
     }
 
     /** Describes the valid values, for error messages. */
     String requirement() {
-        return integer ? text() + " must be an integer between " + min + " and " + max : text() + " must be a finite value >= " + REAL_MIN;
+        return integer
+                ? text() + " must be an integer between " + min + " and " + max
+                : text() + " must be a finite value >= " + REAL_MIN;
     }
 }

@@ -2,11 +2,13 @@ package io.lynse.model.index;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of an index build. A parameter that is missing has the index's default.
@@ -19,27 +21,47 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
 
     public IndexParameters {
         var checked = new EnumMap<IndexParameter, Number>(IndexParameter.class);
-        values.forEach((parameter, value) -> {
-            if (!parameter.allows(value)) throw new IllegalArgumentException(parameter.requirement() + ": " + value);
-            checked.put(parameter, parameter.isInteger() ? (Number) value.intValue() : (Number) value.doubleValue());
-        });
+        values.forEach(
+                (parameter, value) -> {
+                    if (!parameter.allows(value)) {
+                        throw new IllegalArgumentException(parameter.requirement() + ": " + value);
+                    }
+                    checked.put(
+                            parameter,
+                            parameter.isInteger()
+                                    ? (Number) value.intValue()
+                                    : (Number) value.doubleValue());
+                });
         values = Collections.unmodifiableMap(checked);
     }
 
     /**
-     * Parses the parameters of the mode's index family. Parameters of other families are ignored, as the API contract requires.
+     * Parses the parameters of the mode's index family. Parameters of other families are ignored,
+     * as the API contract requires.
      *
      * @param given the parameters by name, as sent; a null value counts as missing
      * @throws LynseException InvalidArgument for an unknown parameter or an invalid value
      */
-    public static IndexParameters of(IndexMode mode, Map<String, ? extends @Nullable Object> given) {
+    public static IndexParameters of(
+            IndexMode mode, Map<String, ? extends @Nullable Object> given) {
         var values = new EnumMap<IndexParameter, Number>(IndexParameter.class);
-        given.forEach((name, value) -> {
-            IndexParameter parameter = IndexParameter.named(name).orElseThrow(() -> invalid(name, "unknown index parameter '" + name + "'"));
-            if (value == null || !parameter.appliesTo(mode.family())) return;
-            if (!parameter.allows(value)) throw invalid(name, parameter.requirement() + ": " + value);
-            values.put(parameter, (Number) value);
-        });
+        given.forEach(
+                (name, value) -> {
+                    IndexParameter parameter =
+                            IndexParameter.named(name)
+                                    .orElseThrow(
+                                            () ->
+                                                    invalid(
+                                                            name,
+                                                            "unknown index parameter '"
+                                                                    + name
+                                                                    + "'"));
+                    if (value == null || !parameter.appliesTo(mode.family())) return;
+                    if (!parameter.allows(value)) {
+                        throw invalid(name, parameter.requirement() + ": " + value);
+                    }
+                    values.put(parameter, (Number) value);
+                });
         return new IndexParameters(values);
     }
 
@@ -57,6 +79,7 @@ public record IndexParameters(Map<IndexParameter, Number> values) {
     }
 
     private static LynseException invalid(String name, String reason) {
-        return new LynseException(LynseError.invalid("params." + name, "Invalid argument: " + reason));
+        return new LynseException(
+                LynseError.invalid("params." + name, "Invalid argument: " + reason));
     }
 }

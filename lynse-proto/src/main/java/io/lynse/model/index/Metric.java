@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The measure by which search results are scored. For inner product, higher is better. All other metrics are distances, for which lower is better. */
+/**
+ * The measure by which search results are scored. For inner product, higher is better. All other
+ * metrics are distances, for which lower is better.
+ */
 public enum Metric {
     IP("INNER_PRODUCT", "INNER", "DOT"),
     L2("L2SQ", "L2_SQUARED", "EUCLIDEAN"),
@@ -33,7 +36,9 @@ public enum Metric {
     /** Returns the metric with the given name or alias, ignoring case. */
     public static Optional<Metric> named(String name) {
         String upper = name.strip().toUpperCase(Locale.ROOT);
-        return Arrays.stream(values()).filter(metric -> metric.name().equals(upper) || metric.aliases.contains(upper)).findFirst();
+        return Arrays.stream(values())
+                .filter(metric -> metric.name().equals(upper) || metric.aliases.contains(upper))
+                .findFirst();
     }
 
     public boolean higherIsBetter() {
@@ -43,7 +48,8 @@ public enum Metric {
     /**
      * Orders scores best first, with NaN last.
      *
-     * @return a negative number if {@code a} is better, a positive number if {@code b} is better, and 0 for a tie
+     * @return a negative number if {@code a} is better, a positive number if {@code b} is better,
+     *     and 0 for a tie
      */
     public int compareScores(float a, float b) {
         boolean aIsNan = Float.isNaN(a);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.ByteRuns;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 class FieldBlockTest {
 
@@ -33,7 +35,8 @@ class FieldBlockTest {
         ByteRuns picked = FieldBlock.of(ROWS).bytes(new int[] {3, 1, 0, 0});
         ByteBuffer written = ByteBuffer.allocate(picked.size());
         picked.writeTo(written);
-        assertThat(FieldBlock.checked(written.flip(), 4)).isEqualTo(FieldBlock.of(Arrays.asList(B, null, A, A)));
+        assertThat(FieldBlock.checked(written.flip(), 4))
+                .isEqualTo(FieldBlock.of(Arrays.asList(B, null, A, A)));
         assertThat(FieldBlock.NONE.bytes(new int[] {0, 5}).size()).isZero();
     }
 
@@ -49,7 +52,12 @@ class FieldBlockTest {
     @Test
     void readsFromTheMiddleOfABuffer() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();
-        ByteBuffer around = ByteBuffer.allocateDirect(records.remaining() + 20).position(10).put(records).flip().position(10);
+        ByteBuffer around =
+                ByteBuffer.allocateDirect(records.remaining() + 20)
+                        .position(10)
+                        .put(records)
+                        .flip()
+                        .position(10);
         assertThat(FieldBlock.checked(around, 4).get(3)).isEqualTo(B);
         assertThat(around.position()).isEqualTo(10);
     }
@@ -58,7 +66,8 @@ class FieldBlockTest {
     void requiresExactlyOneRecordPerRow() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();
         for (int rows : new int[] {0, 3, 5, 1_000}) {
-            assertThatThrownBy(() -> FieldBlock.checked(records, rows)).isInstanceOf(FieldFormatException.class);
+            assertThatThrownBy(() -> FieldBlock.checked(records, rows))
+                    .isInstanceOf(FieldFormatException.class);
         }
         assertThatThrownBy(() -> FieldBlock.checked(ByteBuffer.wrap(new byte[] {2}), 1))
                 .isInstanceOf(FieldFormatException.class)
@@ -69,7 +78,9 @@ class FieldBlockTest {
     @Test
     void rejectsImpossibleRowCountBeforeAllocating() {
         ByteBuffer records = FieldBlock.of(ROWS).bytes();
-        assertThatThrownBy(() -> FieldBlock.checked(records, Integer.MAX_VALUE)).isInstanceOf(FieldFormatException.class);
-        assertThatThrownBy(() -> FieldBlock.checked(records, -1)).isInstanceOf(FieldFormatException.class);
+        assertThatThrownBy(() -> FieldBlock.checked(records, Integer.MAX_VALUE))
+                .isInstanceOf(FieldFormatException.class);
+        assertThatThrownBy(() -> FieldBlock.checked(records, -1))
+                .isInstanceOf(FieldFormatException.class);
     }
 }

@@ -3,6 +3,11 @@ package io.lynse.model.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -12,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that generated fields round-trip, and that mutated bytes are either rejected or parsed with a bounded allocation. */
+/**
+ * Checks that generated fields round-trip, and that mutated bytes are either rejected or parsed
+ * with a bounded allocation.
+ */
 class FieldsPropertyTest {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -42,7 +47,9 @@ class FieldsPropertyTest {
     void mutatedBytesAreRejectedOrParsed(long seed) {
         var random = new Random(seed);
         var rows = new ArrayList<@Nullable Fields>();
-        for (int row = 0; row < 3; row++) rows.add(random.nextInt(4) == 0 ? null : Fields.of(map(random, 0)));
+        for (int row = 0; row < 3; row++) {
+            rows.add(random.nextInt(4) == 0 ? null : Fields.of(map(random, 0)));
+        }
         ByteBuffer encoded = FieldBlock.of(rows).bytes();
         byte[] original = new byte[encoded.remaining()];
         encoded.get(original);
@@ -61,14 +68,18 @@ class FieldsPropertyTest {
             } catch (FieldFormatException expected) {
                 rejected++;
             }
-            // A decoded value takes roughly ten times its encoded size at most. The constant covers AssertJ's allocations.
-            assertThat(THREADS.getCurrentThreadAllocatedBytes() - before).as("bytes allocated").isLessThan(4_000_000 + 200L * bytes.length);
+            // A decoded value takes roughly ten times its encoded size at most. The constant covers
+            // AssertJ's allocations.
+            assertThat(THREADS.getCurrentThreadAllocatedBytes() - before)
+                    .as("bytes allocated")
+                    .isLessThan(4_000_000 + 200L * bytes.length);
         }
         assertThat(rejected).as("rejected mutations").isPositive();
     }
 
     private static byte[] mutate(byte[] original, Random random) {
-        int length = random.nextInt(5) == 0 ? random.nextInt(original.length + 10) : original.length;
+        int length =
+                random.nextInt(5) == 0 ? random.nextInt(original.length + 10) : original.length;
         byte[] bytes = java.util.Arrays.copyOf(original, length);
         for (int changes = 1 + random.nextInt(3); changes > 0 && length > 0; changes--) {
             int at = random.nextInt(length);
@@ -77,7 +88,10 @@ class FieldsPropertyTest {
                 case 1 -> bytes[at] ^= (byte) (1 << random.nextInt(8));
                 case 2 -> bytes[at] = (byte) random.nextInt(10); // another tag
                 default -> { // an invalid length
-                    if (at + 4 <= length) java.util.Arrays.fill(bytes, at, at + 4, (byte) (random.nextBoolean() ? 0xFF : 0x7F));
+                    if (at + 4 <= length) {
+                        java.util.Arrays.fill(
+                                bytes, at, at + 4, (byte) (random.nextBoolean() ? 0xFF : 0x7F));
+                    }
                 }
             }
         }
@@ -111,7 +125,9 @@ class FieldsPropertyTest {
     private static String text(Random random) {
         int[] alphabet = {'a', 'z', '0', 0, 'é', 0x20AC, 0x1F600};
         var out = new StringBuilder();
-        for (int i = random.nextInt(6); i > 0; i--) out.appendCodePoint(alphabet[random.nextInt(alphabet.length)]);
+        for (int i = random.nextInt(6); i > 0; i--) {
+            out.appendCodePoint(alphabet[random.nextInt(alphabet.length)]);
+        }
         return out.toString();
     }
 }

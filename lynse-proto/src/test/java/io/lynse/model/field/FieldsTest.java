@@ -3,6 +3,12 @@ package io.lynse.model.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,22 +19,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class FieldsTest {
 
     private static final BigInteger U64_MAX = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
-    /** Uses the example from the API contract: {"a": 1, "b": [null, -2]} and an absent record. The magic and the count are skipped. */
+    /**
+     * Uses the example from the API contract: {"a": 1, "b": [null, -2]} and an absent record. The
+     * magic and the count are skipped.
+     */
     @Test
     void writesContractExampleByteForByte() {
-        byte[] payload = HexFormat.ofDelimiter(" ").parseHex("4C 44 42 46 31 02 00 00 00"
-                + " 01 02 00 00 00 01 00 00 00 61 04 01 00 00 00 00 00 00 00 01 00 00 00 62"
-                + " 07 02 00 00 00 00 03 FE FF FF FF FF FF FF FF 00");
+        byte[] payload =
+                HexFormat.ofDelimiter(" ")
+                        .parseHex(
+                                "4C 44 42 46 31 02 00 00 00 01 02 00 00 00 01 00 00 00 61 04 01 00"
+                                    + " 00 00 00 00 00 00 01 00 00 00 62 07 02 00 00 00 00 03 FE FF"
+                                    + " FF FF FF FF FF FF 00");
         assertThat(new String(payload, 0, 5, StandardCharsets.US_ASCII)).isEqualTo("LDBF1");
         byte[] records = Arrays.copyOfRange(payload, 9, payload.length);
 
@@ -46,8 +53,28 @@ class FieldsTest {
 
     static Stream<@Nullable Object> values() {
         return Stream.of(
-                null, true, false, 0L, 1L, -1L, Long.MAX_VALUE, Long.MIN_VALUE, BigInteger.TWO.pow(63), U64_MAX, 0.0, -0.0, 1.5, Double.MAX_VALUE,
-                Double.MIN_VALUE, "", "a", "\0", "é\uFF5E\uD83D\uDE00", List.of(), Map.of(), Arrays.asList(1L, null, List.of(List.of("x"))),
+                null,
+                true,
+                false,
+                0L,
+                1L,
+                -1L,
+                Long.MAX_VALUE,
+                Long.MIN_VALUE,
+                BigInteger.TWO.pow(63),
+                U64_MAX,
+                0.0,
+                -0.0,
+                1.5,
+                Double.MAX_VALUE,
+                Double.MIN_VALUE,
+                "",
+                "a",
+                "\0",
+                "é\uFF5E\uD83D\uDE00",
+                List.of(),
+                Map.of(),
+                Arrays.asList(1L, null, List.of(List.of("x"))),
                 Map.of("deep", Map.of("er", 1L)));
     }
 
@@ -71,11 +98,23 @@ class FieldsTest {
 
     @Test
     void rejectsUnrepresentableValues() {
-        Stream<Object> values = Stream.of(
-                Double.NaN, Double.POSITIVE_INFINITY, Float.NaN, U64_MAX.add(BigInteger.ONE), BigInteger.TWO.pow(63).negate().subtract(BigInteger.ONE),
-                new Object(), 'c', "\uD800", "a\uDC00b", Map.of("\uDBFF", 1));
-        assertThat(values).allSatisfy(value ->
-                assertThatThrownBy(() -> Fields.of(Map.of("a", value))).isInstanceOf(FieldFormatException.class));
+        Stream<Object> values =
+                Stream.of(
+                        Double.NaN,
+                        Double.POSITIVE_INFINITY,
+                        Float.NaN,
+                        U64_MAX.add(BigInteger.ONE),
+                        BigInteger.TWO.pow(63).negate().subtract(BigInteger.ONE),
+                        new Object(),
+                        'c',
+                        "\uD800",
+                        "a\uDC00b",
+                        Map.of("\uDBFF", 1));
+        assertThat(values)
+                .allSatisfy(
+                        value ->
+                                assertThatThrownBy(() -> Fields.of(Map.of("a", value)))
+                                        .isInstanceOf(FieldFormatException.class));
     }
 
     @Test
@@ -100,8 +139,11 @@ class FieldsTest {
             if (depth <= 128) {
                 assertThat(Fields.checked(nested).toMap()).hasSize(depth == 1 ? 0 : 1);
             } else {
-                assertThatThrownBy(() -> Fields.checked(nested)).isInstanceOf(FieldFormatException.class).hasMessage("nested deeper than 128");
-                assertThatThrownBy(() -> Fields.trusted(nested).toMap()).isInstanceOf(FieldFormatException.class);
+                assertThatThrownBy(() -> Fields.checked(nested))
+                        .isInstanceOf(FieldFormatException.class)
+                        .hasMessage("nested deeper than 128");
+                assertThatThrownBy(() -> Fields.trusted(nested).toMap())
+                        .isInstanceOf(FieldFormatException.class);
             }
         }
     }
@@ -111,32 +153,41 @@ class FieldsTest {
     @ValueSource(ints = {1, 2, 127, 128, 129, 5_000})
     void writerEnforcesDepthLimit(int depth) {
         Object value = 1L;
-        for (int level = 1; level < depth; level++) value = level % 2 == 0 ? List.of(value) : Map.of("k", value);
+        for (int level = 1; level < depth; level++) {
+            value = level % 2 == 0 ? List.of(value) : Map.of("k", value);
+        }
         Object inner = value;
-        if (depth <= 128) assertThat(Fields.of(Map.of("k", inner)).toMap()).isEqualTo(Map.of("k", inner));
-        else assertThatThrownBy(() -> Fields.of(Map.of("k", inner))).isInstanceOf(FieldFormatException.class).hasMessage("nested deeper than 128");
+        if (depth <= 128) {
+            assertThat(Fields.of(Map.of("k", inner)).toMap()).isEqualTo(Map.of("k", inner));
+        } else {
+            assertThatThrownBy(() -> Fields.of(Map.of("k", inner)))
+                    .isInstanceOf(FieldFormatException.class)
+                    .hasMessage("nested deeper than 128");
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "", // no count
-        "01 00 00 00", // a count of one, but no pair
-        "01 00 00 00 01 00 00 00 61", // no value
-        "01 00 00 00 01 00 00 00 61 09", // unknown tag
-        "01 00 00 00 01 00 00 00 61 FF",
-        "01 00 00 00 01 00 00 00 61 00 00", // a byte left over
-        "01 00 00 00 01 00 00 00 FF 00", // a name that is not UTF-8
-        "01 00 00 00 01 00 00 00 61 06 02 00 00 00 C3 28", // a string that is not UTF-8
-        "01 00 00 00 01 00 00 00 61 06 03 00 00 00 ED A0 80", // a surrogate in UTF-8
-        "01 00 00 00 01 00 00 00 61 05 00 00 00 00 00 00 F0 7F", // infinite
-        "01 00 00 00 01 00 00 00 61 05 01 00 00 00 00 00 F8 7F", // NaN
-        "01 00 00 00 01 00 00 00 61 03 05 00 00 00 00 00 00 00", // a positive value with the negative tag
-        "FF FF FF FF 01 00 00 00 61 00", // lengths beyond the payload
-        "01 00 00 00 FF FF FF FF 61 00",
-        "01 00 00 00 01 00 00 00 61 06 FF FF FF 7F 61",
-        "01 00 00 00 01 00 00 00 61 07 FF FF FF FF 00",
-        "01 00 00 00 01 00 00 00 61 08 FF FF FF 7F 00"
-    })
+    @ValueSource(
+            strings = {
+                "", // no count
+                "01 00 00 00", // a count of one, but no pair
+                "01 00 00 00 01 00 00 00 61", // no value
+                "01 00 00 00 01 00 00 00 61 09", // unknown tag
+                "01 00 00 00 01 00 00 00 61 FF",
+                "01 00 00 00 01 00 00 00 61 00 00", // a byte left over
+                "01 00 00 00 01 00 00 00 FF 00", // a name that is not UTF-8
+                "01 00 00 00 01 00 00 00 61 06 02 00 00 00 C3 28", // a string that is not UTF-8
+                "01 00 00 00 01 00 00 00 61 06 03 00 00 00 ED A0 80", // a surrogate in UTF-8
+                "01 00 00 00 01 00 00 00 61 05 00 00 00 00 00 00 F0 7F", // infinite
+                "01 00 00 00 01 00 00 00 61 05 01 00 00 00 00 00 F8 7F", // NaN
+                // A positive value with the negative tag.
+                "01 00 00 00 01 00 00 00 61 03 05 00 00 00 00 00 00 00",
+                "FF FF FF FF 01 00 00 00 61 00", // lengths beyond the payload
+                "01 00 00 00 FF FF FF FF 61 00",
+                "01 00 00 00 01 00 00 00 61 06 FF FF FF 7F 61",
+                "01 00 00 00 01 00 00 00 61 07 FF FF FF FF 00",
+                "01 00 00 00 01 00 00 00 61 08 FF FF FF 7F 00"
+            })
     void rejectsMalformedObject(String hex) {
         byte[] bytes = hex.isEmpty() ? new byte[0] : HexFormat.ofDelimiter(" ").parseHex(hex);
         assertThatThrownBy(() -> Fields.checked(bytes)).isInstanceOf(FieldFormatException.class);
@@ -165,8 +216,11 @@ class FieldsTest {
         for (int level = 2; level <= depth; level++) {
             boolean innermost = level == depth;
             bytes.write(arrays ? Tag.ARRAY : Tag.OBJECT);
-            if (innermost) bytes.writeBytes(new byte[4]);
-            else bytes.writeBytes(arrays ? new byte[] {1, 0, 0, 0} : open);
+            if (innermost) {
+                bytes.writeBytes(new byte[4]);
+            } else {
+                bytes.writeBytes(arrays ? new byte[] {1, 0, 0, 0} : open);
+            }
         }
         return bytes.toByteArray();
     }

@@ -2,6 +2,7 @@ package io.lynse.shard.app;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -33,15 +34,22 @@ import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
+
+import org.springframework.context.ConfigurableApplicationContext;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.springframework.context.ConfigurableApplicationContext;
 
-/** The training run from which {@code bin/lynse prepare} builds the class data sharing (CDS) archive. A node in a scratch directory briefly acts as a cluster member: it owns the metadata, becomes the primary of a group, and writes. A process that starts with the archived classes starts and fails over faster. */
+/**
+ * The training run from which {@code bin/lynse prepare} builds the class data sharing (CDS)
+ * archive. A node in a scratch directory briefly acts as a cluster member: it owns the metadata,
+ * becomes the primary of a group, and writes. A process that starts with the archived classes
+ * starts and fails over faster.
+ */
 public final class CdsTrainingRun {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -60,13 +68,16 @@ public final class CdsTrainingRun {
     /**
      * Runs the training run and exits.
      *
-     * @param args as for {@link ShardMain}; the data directory must be new, because the node is unusable afterwards
+     * @param args as for {@link ShardMain}; the data directory must be new, because the node is
+     *     unusable afterwards
      */
     public static void main(String[] args) {
-        var main = new ShardMain(started -> {
-            exercise(started);
-            started.close();
-        });
+        var main =
+                new ShardMain(
+                        started -> {
+                            exercise(started);
+                            started.close();
+                        });
         System.exit(ServeCommand.run(main, main.options(), List.of(args), Map.of()));
     }
 
@@ -77,41 +88,81 @@ public final class CdsTrainingRun {
      */
     static void exercise(ConfigurableApplicationContext started) {
         Engine engine = started.getBean(Engine.class);
-        if (engine.lastLsn().value() > 0) throw new IllegalStateException(engine.directory() + " is not a new directory: the CDS training run would turn this node into a separate cluster");
-        String address = "127.0.0.1:" + started.getEnvironment().getRequiredProperty("lynse.grpc.local-port");
+        if (engine.lastLsn().value() > 0) {
+            throw new IllegalStateException(
+                    engine.directory()
+                            + " is not a new directory: the CDS training run would turn this node"
+                            + " into a separate cluster");
+        }
+        String address =
+                "127.0.0.1:"
+                        + started.getEnvironment().getRequiredProperty("lynse.grpc.local-port");
         ManagedChannel node = started.getBean(Credentials.class).channels().apply(address);
         try {
             var trainingRun = new CdsTrainingRun(node, address, engine.nodeId());
             trainingRun.becomeMetadataOwner();
             trainingRun.becomePrimary();
-            trainingRun.write(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(GROUP).build());
+            trainingRun.write(
+                    EntryType.CREATE_DATABASE,
+                    CreateDatabase.newBuilder().setDatabase(GROUP).build());
         } finally {
             node.shutdownNow();
         }
     }
 
     private void becomeMetadataOwner() {
-        var owner = MetadataOwnerGrpc.newBlockingStub(node).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        owner.join(JoinOwnersRequest.newBuilder().setGroupId(UUID.randomUUID().toString())
-                .addOwners(Owner.newBuilder().setNodeId(id.value()).setAddress(address)).build());
-        var group = new ShardGroupImage(new ShardGroupId(GROUP), new MemberImage("http://" + address, id), new Epoch(1), 1, List.of());
-        var form = ProposeRequest.newBuilder().setProposerId(ByteString.copyFrom(new byte[16])).setProposalId(1)
-                .setEntry(OwnerEntry.newBuilder().setForm(ImageWire.image(ClusterImage.initial(GROUP, 1, Durability.DEFAULT, List.of(group)))))
-                .build();
-        await("the node to become the metadata leader", () -> {
-            try {
-                owner.propose(form);
-                return true;
-            } catch (StatusRuntimeException withoutLeader) {
-                return false;
-            }
-        });
+        var owner =
+                MetadataOwnerGrpc.newBlockingStub(node)
+                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        owner.join(
+                JoinOwnersRequest.newBuilder()
+                        .setGroupId(UUID.randomUUID().toString())
+                        .addOwners(Owner.newBuilder().setNodeId(id.value()).setAddress(address))
+                        .build());
+        var group =
+                new ShardGroupImage(
+                        new ShardGroupId(GROUP),
+                        new MemberImage("http://" + address, id),
+                        new Epoch(1),
+                        1,
+                        List.of());
+        var form =
+                ProposeRequest.newBuilder()
+                        .setProposerId(ByteString.copyFrom(new byte[16]))
+                        .setProposalId(1)
+                        .setEntry(
+                                OwnerEntry.newBuilder()
+                                        .setForm(
+                                                ImageWire.image(
+                                                        ClusterImage.initial(
+                                                                GROUP,
+                                                                1,
+                                                                Durability.DEFAULT,
+                                                                List.of(group)))))
+                        .build();
+        await(
+                "the node to become the metadata leader",
+                () -> {
+                    try {
+                        owner.propose(form);
+                        return true;
+                    } catch (StatusRuntimeException withoutLeader) {
+                        return false;
+                    }
+                });
     }
 
     private void becomePrimary() {
-        var shard = ShardGrpc.newBlockingStub(node).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        var view = GroupView.newBuilder().setClusterId(GROUP).setGroup(GROUP).setPrimaryEpoch(1).setMetaEpoch(1)
-                .setPrimary(MemberRef.newBuilder().setUri("http://" + address));
+        var shard =
+                ShardGrpc.newBlockingStub(node)
+                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        var view =
+                GroupView.newBuilder()
+                        .setClusterId(GROUP)
+                        .setGroup(GROUP)
+                        .setPrimaryEpoch(1)
+                        .setMetaEpoch(1)
+                        .setPrimary(MemberRef.newBuilder().setUri("http://" + address));
         var probe = ProbeRequest.newBuilder().setView(view).setUri("http://" + address).build();
         await("the node to become the primary of its group", () -> shard.probe(probe).getCanLead());
     }
@@ -119,15 +170,24 @@ public final class CdsTrainingRun {
     private void write(EntryType type, MessageLite message) {
         EncodedEntry entry = EncodedEntry.of(type, message);
         ByteString bytes = ByteString.copyFrom(entry.payload().duplicate());
-        var header = WriteHeader.newBuilder().setFence(Fence.newBuilder().setGroup(GROUP).setPrimaryEpoch(1))
-                .setEntryType(entry.type()).setEntryVersion(entry.version()).setEntryBytes(bytes.size());
-        var call = ShardGrpc.newBlockingV2Stub(node).withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS).write();
+        var header =
+                WriteHeader.newBuilder()
+                        .setFence(Fence.newBuilder().setGroup(GROUP).setPrimaryEpoch(1))
+                        .setEntryType(entry.type())
+                        .setEntryVersion(entry.version())
+                        .setEntryBytes(bytes.size());
+        var call =
+                ShardGrpc.newBlockingV2Stub(node)
+                        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .write();
         try {
             call.write(WriteChunk.newBuilder().setHeader(header).build());
             call.write(WriteChunk.newBuilder().setData(bytes).build());
             call.halfClose();
             WriteReply reply = call.read();
-            if (reply == null || reply.hasRefused()) throw new IllegalStateException("the training write failed: " + reply);
+            if (reply == null || reply.hasRefused()) {
+                throw new IllegalStateException("the training write failed: " + reply);
+            }
         } catch (StatusException | InterruptedException failed) {
             throw new IllegalStateException(failed);
         }
@@ -136,7 +196,10 @@ public final class CdsTrainingRun {
     private static void await(String what, BooleanSupplier done) {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!done.getAsBoolean()) {
-            if (deadline.passed()) throw new IllegalStateException("timed out after " + TIMEOUT + " waiting for " + what);
+            if (deadline.passed()) {
+                throw new IllegalStateException(
+                        "timed out after " + TIMEOUT + " waiting for " + what);
+            }
             try {
                 Thread.sleep(50);
             } catch (InterruptedException stopped) {

@@ -11,7 +11,10 @@ final class DiskUsage {
 
     private DiskUsage() {}
 
-    /** Returns the size in bytes, or 0 if the directory does not exist. A file that is deleted during the walk counts as 0. */
+    /**
+     * Returns the size in bytes, or 0 if the directory does not exist. A file that is deleted
+     * during the walk counts as 0.
+     */
     static long bytes(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile).mapToLong(DiskUsage::size).sum();

@@ -4,18 +4,28 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
-import java.time.Duration;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.web.server.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.context.SmartLifecycle;
 
-/** Hands over leadership before the listeners close, so that clients do not notice the shutdown. A primary switches over to another member, and a Raft leader transfers leadership to another metadata owner. If a stop wait is configured, the node first waits until the cluster can tolerate its absence. */
+import java.time.Duration;
+
+/**
+ * Hands over leadership before the listeners close, so that clients do not notice the shutdown. A
+ * primary switches over to another member, and a Raft leader transfers leadership to another
+ * metadata owner. If a stop wait is configured, the node first waits until the cluster can tolerate
+ * its absence.
+ */
 final class DrainLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(DrainLifecycle.class);
 
-    /** A switchover takes little more than one probe interval. This limit keeps a failed one from delaying the shutdown. */
+    /**
+     * A switchover takes little more than one probe interval. This limit keeps a failed one from
+     * delaying the shutdown.
+     */
     private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
@@ -52,9 +62,12 @@ final class DrainLifecycle implements SmartLifecycle {
             }
             member.drain(SWITCHOVER_TIMEOUT);
         } catch (LynseException failure) {
-            log.atWarn().addKeyValue("reason", failure.error().message()).log("stopping without waiting for a new primary");
+            log.atWarn()
+                    .addKeyValue("reason", failure.error().message())
+                    .log("stopping without waiting for a new primary");
         }
-        owner.transferLeadership(ELECTION_TIMEOUT); // last, because the switchover needs the metadata leader
+        // Last, because the switchover needs the metadata leader.
+        owner.transferLeadership(ELECTION_TIMEOUT);
     }
 
     @Override

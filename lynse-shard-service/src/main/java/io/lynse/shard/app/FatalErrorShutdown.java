@@ -1,23 +1,35 @@
 package io.lynse.shard.app;
 
 import io.lynse.shard.replica.MemberDriver;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 
+import java.time.Duration;
+
 /**
- * Shuts the process down, as SIGTERM does, after a fatal replication error, so that the supervisor restarts it. A restart is the only recovery: the disk state after a failed fsync is known only after reopening, and a member that could not execute an effect has diverged from its protocol state.
+ * Shuts the process down, as SIGTERM does, after a fatal replication error, so that the supervisor
+ * restarts it. A restart is the only recovery: the disk state after a failed fsync is known only
+ * after reopening, and a member that could not execute an effect has diverged from its protocol
+ * state.
  *
- * <p>Only {@link ShardMain} starts this monitor, so a node embedded in another JVM, as in tests, never exits that JVM.
+ * <p>Only {@link ShardMain} starts this monitor, so a node embedded in another JVM, as in tests,
+ * never exits that JVM.
  */
 final class FatalErrorShutdown {
 
-    /** Distinct from the exit codes of {@link ShardMain} (1: startup failed, 2: usage error) and of the JVM (3: out of memory). */
+    /**
+     * Distinct from the exit codes of {@link ShardMain} (1: startup failed, 2: usage error) and of
+     * the JVM (3: out of memory).
+     */
     static final int EXIT_CODE = 4;
 
-    /** Leaves time to read the error from {@code /readyz}, and for coordinators to learn of it by probing the member. */
+    /**
+     * Leaves time to read the error from {@code /readyz}, and for coordinators to learn of it by
+     * probing the member.
+     */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
     /** Limits restarts to one per minute if the disk fails again after every start. */
@@ -35,18 +47,36 @@ final class FatalErrorShutdown {
     /** Starts a daemon thread that checks the member for a fatal error once per second. */
     static void startMonitor(ConfigurableApplicationContext node) {
         MemberDriver member = node.getBean(MemberDriver.class);
-        Duration shutdownTimeout = SHUTDOWN_TIMEOUT.plus(node.getBean(ShardSettings.class).stopWait());
+        Duration shutdownTimeout =
+                SHUTDOWN_TIMEOUT.plus(node.getBean(ShardSettings.class).stopWait());
         long startNanos = System.nanoTime();
-        Thread.ofPlatform().daemon().name("lynse-failed-member").start(() -> {
-            var monitor = new FatalErrorShutdown();
-            while (!monitor.shouldExit(member.failure(), Duration.ofNanos(System.nanoTime() - startNanos))) sleep(Duration.ofSeconds(1));
-            log.atError().addKeyValue("reason", member.failure()).addKeyValue("exit_code", EXIT_CODE).log("exiting after a fatal replication error so that the node can be restarted");
-            Thread.ofPlatform().daemon().name("lynse-halt").start(() -> {
-                sleep(shutdownTimeout);
-                Runtime.getRuntime().halt(EXIT_CODE);
-            });
-            System.exit(EXIT_CODE);
-        });
+        Thread.ofPlatform()
+                .daemon()
+                .name("lynse-failed-member")
+                .start(
+                        () -> {
+                            var monitor = new FatalErrorShutdown();
+                            while (!monitor.shouldExit(
+                                    member.failure(),
+                                    Duration.ofNanos(System.nanoTime() - startNanos))) {
+                                sleep(Duration.ofSeconds(1));
+                            }
+                            log.atError()
+                                    .addKeyValue("reason", member.failure())
+                                    .addKeyValue("exit_code", EXIT_CODE)
+                                    .log(
+                                            "exiting after a fatal replication error so that the"
+                                                    + " node can be restarted");
+                            Thread.ofPlatform()
+                                    .daemon()
+                                    .name("lynse-halt")
+                                    .start(
+                                            () -> {
+                                                sleep(shutdownTimeout);
+                                                Runtime.getRuntime().halt(EXIT_CODE);
+                                            });
+                            System.exit(EXIT_CODE);
+                        });
     }
 
     /**
@@ -58,7 +88,8 @@ final class FatalErrorShutdown {
     boolean shouldExit(@Nullable String failure, Duration uptime) {
         if (failure == null) return false;
         if (failedAt == null) failedAt = uptime;
-        return uptime.compareTo(failedAt.plus(GRACE_PERIOD)) >= 0 && uptime.compareTo(UPTIME_MIN) >= 0;
+        return uptime.compareTo(failedAt.plus(GRACE_PERIOD)) >= 0
+                && uptime.compareTo(UPTIME_MIN) >= 0;
     }
 
     private static void sleep(Duration time) {

@@ -11,11 +11,7 @@ import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.resource.RateLimiter;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +21,17 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Starts the gRPC listener after the web server, because the gRPC port is derived from the HTTP port, and stops it while the web server drains. Calls that are bridged through the HTTP port have the same lifetime. */
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Starts the gRPC listener after the web server, because the gRPC port is derived from the HTTP
+ * port, and stops it while the web server drains. Calls that are bridged through the HTTP port have
+ * the same lifetime.
+ */
 final class GrpcLifecycle implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcLifecycle.class);
@@ -44,8 +50,17 @@ final class GrpcLifecycle implements SmartLifecycle {
     private volatile boolean running;
     private volatile @Nullable GrpcServer server;
 
-    GrpcLifecycle(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, RequestBudgets budgets, GrpcSettings settings,
-            CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, WebServerApplicationContext web) {
+    GrpcLifecycle(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            RequestBudgets budgets,
+            GrpcSettings settings,
+            CatchUpSettings catchUp,
+            RateLimiter snapshotRate,
+            Credentials credentials,
+            WebServerApplicationContext web) {
         this.engine = engine;
         this.membership = membership;
         this.member = member;
@@ -79,14 +94,31 @@ final class GrpcLifecycle implements SmartLifecycle {
         int port = settings.port() >= 0 ? settings.port() : GrpcPort.of(http.getPort());
         String host = web.getEnvironment().getProperty("server.address", "127.0.0.1");
         try {
-            GrpcServer started = GrpcServer.start(
-                    engine, membership, member, owner, budgets::request, settings, catchUp, snapshotRate, credentials, version(), new InetSocketAddress(host, port));
+            GrpcServer started =
+                    GrpcServer.start(
+                            engine,
+                            membership,
+                            member,
+                            owner,
+                            budgets::request,
+                            settings,
+                            catchUp,
+                            snapshotRate,
+                            credentials,
+                            version(),
+                            new InetSocketAddress(host, port));
             server = started;
             if (!settings.enabled()) return;
             publishPort(started.port());
             log.atInfo().addKeyValue("port", started.port()).log("grpc listening");
         } catch (IOException bindFailure) {
-            throw new ShardStartupFailure("cannot listen on gRPC port " + port + " (HTTP port + 10000, or - 10000 above 55535): " + rootCauseMessage(bindFailure) + "; stop the process that uses it, or choose another --port", bindFailure);
+            throw new ShardStartupFailure(
+                    "cannot listen on gRPC port "
+                            + port
+                            + " (HTTP port + 10000, or - 10000 above 55535): "
+                            + rootCauseMessage(bindFailure)
+                            + "; stop the process that uses it, or choose another --port",
+                    bindFailure);
         }
     }
 
@@ -99,7 +131,11 @@ final class GrpcLifecycle implements SmartLifecycle {
     /** Publishes the bound port for callers that started the node on an ephemeral port. */
     private void publishPort(int port) {
         if (web.getEnvironment() instanceof ConfigurableEnvironment environment) {
-            environment.getPropertySources().addFirst(new MapPropertySource("grpc port", Map.of("lynse.grpc.local-port", port)));
+            environment
+                    .getPropertySources()
+                    .addFirst(
+                            new MapPropertySource(
+                                    "grpc port", Map.of("lynse.grpc.local-port", port)));
         }
     }
 
@@ -120,7 +156,10 @@ final class GrpcLifecycle implements SmartLifecycle {
         return running;
     }
 
-    /** Returns a phase that starts after the web server has bound its port (one phase before its graceful shutdown) and stops before the web server closes. */
+    /**
+     * Returns a phase that starts after the web server has bound its port (one phase before its
+     * graceful shutdown) and stops before the web server closes.
+     */
     @Override
     public int getPhase() {
         return WebServerGracefulShutdownLifecycle.SMART_LIFECYCLE_PHASE;

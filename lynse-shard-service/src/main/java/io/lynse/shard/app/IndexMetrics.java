@@ -2,8 +2,8 @@ package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
-import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.engine.index.hnsw.IndexState;
+import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
@@ -14,11 +14,17 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Exports per-collection index metrics at {@code /metrics}. The metrics are rebuilt at every scrape because collections are created and dropped. The collector is therefore registered directly with Prometheus: Micrometer meters would stay until removed explicitly. A collection without an index exports only its state. */
+/**
+ * Exports per-collection index metrics at {@code /metrics}. The metrics are rebuilt at every scrape
+ * because collections are created and dropped. The collector is therefore registered directly with
+ * Prometheus: Micrometer meters would stay until removed explicitly. A collection without an index
+ * exports only its state.
+ */
 final class IndexMetrics implements MultiCollector {
 
     private final Engine engine;
@@ -33,15 +39,42 @@ final class IndexMetrics implements MultiCollector {
         Map<CollectionName, IndexStats> all = statsByCollection();
         return MetricSnapshots.of(
                 states(all),
-                gauge("lynse_index_build_progress", "progress of the running graph build from 0 to 1; 0 if no build is running", all, stats -> stats.builds().progress()),
-                gauge("lynse_index_linked_rows", "rows indexed in HNSW graphs", all, stats -> stats.state().linked()),
-                gauge("lynse_index_unlinked_rows", "live rows that are not in a graph yet and are scanned by searches", all, IndexStats::unlinked),
+                gauge(
+                        "lynse_index_build_progress",
+                        "progress of the running graph build from 0 to 1; 0 if no build is running",
+                        all,
+                        stats -> stats.builds().progress()),
+                gauge(
+                        "lynse_index_linked_rows",
+                        "rows indexed in HNSW graphs",
+                        all,
+                        stats -> stats.state().linked()),
+                gauge(
+                        "lynse_index_unlinked_rows",
+                        "live rows that are not in a graph yet and are scanned by searches",
+                        all,
+                        IndexStats::unlinked),
                 problems(all),
-                counter("lynse_index_builds", "graph builds completed since the node started", all, GraphBuildCounter.Counts::completed),
-                counter("lynse_index_build_failures", "graph builds that failed since the node started", all, GraphBuildCounter.Counts::failed),
-                counter("lynse_index_build_seconds", "time spent on graph builds since the node started", all, builds -> builds.spent().toNanos() / 1e9),
-                GaugeSnapshot.builder().name("lynse_index_build_heap_max_bytes").help("heap limit for one graph build; larger builds are not started")
-                        .dataPoint(point(engine.indexHeapMax(), Labels.EMPTY)).build());
+                counter(
+                        "lynse_index_builds",
+                        "graph builds completed since the node started",
+                        all,
+                        GraphBuildCounter.Counts::completed),
+                counter(
+                        "lynse_index_build_failures",
+                        "graph builds that failed since the node started",
+                        all,
+                        GraphBuildCounter.Counts::failed),
+                counter(
+                        "lynse_index_build_seconds",
+                        "time spent on graph builds since the node started",
+                        all,
+                        builds -> builds.spent().toNanos() / 1e9),
+                GaugeSnapshot.builder()
+                        .name("lynse_index_build_heap_max_bytes")
+                        .help("heap limit for one graph build; larger builds are not started")
+                        .dataPoint(point(engine.indexHeapMax(), Labels.EMPTY))
+                        .build());
     }
 
     private Map<CollectionName, IndexStats> statsByCollection() {
@@ -57,41 +90,74 @@ final class IndexMetrics implements MultiCollector {
     }
 
     private static GaugeSnapshot states(Map<CollectionName, IndexStats> all) {
-        var out = GaugeSnapshot.builder().name("lynse_index_state")
-                .help("1 for the current index state; none: no graph is configured, building: exact search until the graph is ready, failed: exact search because the graph cannot be built");
-        all.forEach((name, stats) -> {
-            for (IndexState.Phase phase : IndexState.Phase.values()) {
-                out.dataPoint(point(stats.state().phase() == phase ? 1 : 0, labels(name).add("state", phase.text())));
-            }
-        });
+        var out =
+                GaugeSnapshot.builder()
+                        .name("lynse_index_state")
+                        .help(
+                                "1 for the current index state; none: no graph is configured,"
+                                    + " building: exact search until the graph is ready, failed:"
+                                    + " exact search because the graph cannot be built");
+        all.forEach(
+                (name, stats) -> {
+                    for (IndexState.Phase phase : IndexState.Phase.values()) {
+                        out.dataPoint(
+                                point(
+                                        stats.state().phase() == phase ? 1 : 0,
+                                        labels(name).add("state", phase.text())));
+                    }
+                });
         return out.build();
     }
 
     private static GaugeSnapshot problems(Map<CollectionName, IndexStats> all) {
-        var out = GaugeSnapshot.builder().name("lynse_index_problem")
-                .help("1 for the cause that stops an index from growing; heap: the graph build would exceed the heap limit, disk: a merge could not be written");
-        all.forEach((name, stats) -> {
-            IndexState.Problem problem = stats.state().problem();
-            if (problem != null) out.dataPoint(point(1, labels(name).add("cause", problem.cause().text())));
-        });
+        var out =
+                GaugeSnapshot.builder()
+                        .name("lynse_index_problem")
+                        .help(
+                                "1 for the cause that stops an index from growing; heap: the graph"
+                                    + " build would exceed the heap limit, disk: a merge could not"
+                                    + " be written");
+        all.forEach(
+                (name, stats) -> {
+                    IndexState.Problem problem = stats.state().problem();
+                    if (problem != null) {
+                        out.dataPoint(point(1, labels(name).add("cause", problem.cause().text())));
+                    }
+                });
         return out.build();
     }
 
-    private static GaugeSnapshot gauge(String name, String help, Map<CollectionName, IndexStats> all, ToDoubleFunction<IndexStats> value) {
+    private static GaugeSnapshot gauge(
+            String name,
+            String help,
+            Map<CollectionName, IndexStats> all,
+            ToDoubleFunction<IndexStats> value) {
         var out = GaugeSnapshot.builder().name(name).help(help);
-        all.forEach((collection, stats) -> {
-            if (hasIndex(stats)) out.dataPoint(point(value.applyAsDouble(stats), labels(collection)));
-        });
+        all.forEach(
+                (collection, stats) -> {
+                    if (hasIndex(stats)) {
+                        out.dataPoint(point(value.applyAsDouble(stats), labels(collection)));
+                    }
+                });
         return out.build();
     }
 
-    private static CounterSnapshot counter(String name, String help, Map<CollectionName, IndexStats> all, ToDoubleFunction<GraphBuildCounter.Counts> value) {
+    private static CounterSnapshot counter(
+            String name,
+            String help,
+            Map<CollectionName, IndexStats> all,
+            ToDoubleFunction<GraphBuildCounter.Counts> value) {
         var out = CounterSnapshot.builder().name(name).help(help);
-        all.forEach((collection, stats) -> {
-            if (hasIndex(stats)) {
-                out.dataPoint(CounterDataPointSnapshot.builder().value(value.applyAsDouble(stats.builds())).labels(labels(collection)).build());
-            }
-        });
+        all.forEach(
+                (collection, stats) -> {
+                    if (hasIndex(stats)) {
+                        out.dataPoint(
+                                CounterDataPointSnapshot.builder()
+                                        .value(value.applyAsDouble(stats.builds()))
+                                        .labels(labels(collection))
+                                        .build());
+                    }
+                });
         return out.build();
     }
 

@@ -14,10 +14,14 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/** Exports the metrics of a shard node at {@code /metrics}, in addition to those of the HTTP layer. Values are read at scrape time. */
+/**
+ * Exports the metrics of a shard node at {@code /metrics}, in addition to those of the HTTP layer.
+ * Values are read at scrape time.
+ */
 final class NodeMetrics implements MeterBinder {
 
     private final Engine engine;
@@ -34,69 +38,178 @@ final class NodeMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        // These metric names come from LynseDB. In Lynse, every existing database and collection is open.
-        FunctionCounter.builder("lynsedb.open.databases", engine, node -> node.quarantine() != null ? 0 : node.catalog().databases().size()).register(registry);
-        FunctionCounter.builder("lynsedb.open.collections", engine, node -> node.quarantine() != null ? 0 : node.catalog().collections().size()).register(registry);
+        // These metric names come from LynseDB. In Lynse, every existing database and collection is
+        // open.
+        FunctionCounter.builder(
+                        "lynsedb.open.databases",
+                        engine,
+                        node -> node.quarantine() != null ? 0 : node.catalog().databases().size())
+                .register(registry);
+        FunctionCounter.builder(
+                        "lynsedb.open.collections",
+                        engine,
+                        node -> node.quarantine() != null ? 0 : node.catalog().collections().size())
+                .register(registry);
         ToDoubleFunction<Engine> disk = node -> DiskUsage.bytes(node.directory());
         ToDoubleFunction<Engine> wal = node -> DiskUsage.bytes(node.directory().resolve("log"));
         Gauge.builder("lynsedb.storage.disk", engine, disk).baseUnit("bytes").register(registry);
         Gauge.builder("lynsedb.storage.wal", engine, wal).baseUnit("bytes").register(registry);
-        Gauge.builder("lynsedb.storage.index", engine, node -> DiskUsage.bytes(node.directory().resolve("collections"))).baseUnit("bytes").register(registry);
+        Gauge.builder(
+                        "lynsedb.storage.index",
+                        engine,
+                        node -> DiskUsage.bytes(node.directory().resolve("collections")))
+                .baseUnit("bytes")
+                .register(registry);
 
-        engine(registry, "lynse.last.lsn", node -> node.lastLsn().value(), "LSN of the last appended log entry");
-        engine(registry, "lynse.applied.lsn", node -> node.appliedLsn().value(), "LSN of the last applied log entry");
-        engine(registry, "lynse.rows", node -> sum(node, CollectionStats::rows), "stored rows, including those with a tombstone");
-        engine(registry, "lynse.tombstones", node -> sum(node, CollectionStats::tombstones), "deleted rows that are not compacted yet");
+        engine(
+                registry,
+                "lynse.last.lsn",
+                node -> node.lastLsn().value(),
+                "LSN of the last appended log entry");
+        engine(
+                registry,
+                "lynse.applied.lsn",
+                node -> node.appliedLsn().value(),
+                "LSN of the last applied log entry");
+        engine(
+                registry,
+                "lynse.rows",
+                node -> sum(node, CollectionStats::rows),
+                "stored rows, including those with a tombstone");
+        engine(
+                registry,
+                "lynse.tombstones",
+                node -> sum(node, CollectionStats::tombstones),
+                "deleted rows that are not compacted yet");
 
-        engine(registry, "lynse.quarantined", node -> node.quarantine() != null ? 1 : 0, "1 while this node's data is corrupt and the node serves no requests");
-        engine(registry, "lynse.unavailable.collections", node -> node.health().unavailableCollections().size(), "collections that are unavailable because of file errors");
-        FunctionCounter.builder("lynse.scrubbed", engine, node -> node.health().scrubStats().bytes()).baseUnit("bytes")
-                .description("bytes of files and rows verified by the scrubber").register(registry);
-        FunctionCounter.builder("lynse.scrub.passes", engine, node -> node.health().scrubStats().passes()).description("completed scrub passes").register(registry);
-        engine(registry, "lynse.copy.given.up", node -> node.storage().abandonment() != null ? 1 : 0, "1 while this node's data is marked for a rebuild from another member's snapshot");
+        engine(
+                registry,
+                "lynse.quarantined",
+                node -> node.quarantine() != null ? 1 : 0,
+                "1 while this node's data is corrupt and the node serves no requests");
+        engine(
+                registry,
+                "lynse.unavailable.collections",
+                node -> node.health().unavailableCollections().size(),
+                "collections that are unavailable because of file errors");
+        FunctionCounter.builder(
+                        "lynse.scrubbed", engine, node -> node.health().scrubStats().bytes())
+                .baseUnit("bytes")
+                .description("bytes of files and rows verified by the scrubber")
+                .register(registry);
+        FunctionCounter.builder(
+                        "lynse.scrub.passes", engine, node -> node.health().scrubStats().passes())
+                .description("completed scrub passes")
+                .register(registry);
+        engine(
+                registry,
+                "lynse.copy.given.up",
+                node -> node.storage().abandonment() != null ? 1 : 0,
+                "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindDiskMetrics(registry);
         bindLogMetrics(registry);
-        engine(registry, "lynse.log.stalled", node -> node.health().isStalled() ? 1 : 0, "1 while the log is blocked by a full disk");
+        engine(
+                registry,
+                "lynse.log.stalled",
+                node -> node.health().isStalled() ? 1 : 0,
+                "1 while the log is blocked by a full disk");
 
-        Gauge.builder("lynse.catch.up.done", catchUp, rebuild -> rebuild.progress().bytesDone()).baseUnit("bytes")
-                .description("bytes received of the snapshot that is being fetched").register(registry);
-        Gauge.builder("lynse.catch.up.total", catchUp, rebuild -> rebuild.progress().bytesTotal()).baseUnit("bytes")
-                .description("total size of the snapshot that is being fetched; 0 if there is none").register(registry);
+        Gauge.builder("lynse.catch.up.done", catchUp, rebuild -> rebuild.progress().bytesDone())
+                .baseUnit("bytes")
+                .description("bytes received of the snapshot that is being fetched")
+                .register(registry);
+        Gauge.builder("lynse.catch.up.total", catchUp, rebuild -> rebuild.progress().bytesTotal())
+                .baseUnit("bytes")
+                .description("total size of the snapshot that is being fetched; 0 if there is none")
+                .register(registry);
 
-        Gauge.builder("lynse.primary.epoch", membership, node -> node.state().leadingEpoch().value())
-                .description("epoch in which this node is the primary; 0 if it is not").register(registry);
-        Gauge.builder("lynse.seen.epoch", membership, node -> node.state().persistent().seenEpoch().value())
-                .description("highest primary epoch that this node has seen").register(registry);
+        Gauge.builder(
+                        "lynse.primary.epoch",
+                        membership,
+                        node -> node.state().leadingEpoch().value())
+                .description("epoch in which this node is the primary; 0 if it is not")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.seen.epoch",
+                        membership,
+                        node -> node.state().persistent().seenEpoch().value())
+                .description("highest primary epoch that this node has seen")
+                .register(registry);
         FunctionCounter.builder("lynse.stale.calls", grpc, GrpcLifecycle::staleCalls)
-                .description("calls rejected because they carried an old epoch").register(registry);
+                .description("calls rejected because they carried an old epoch")
+                .register(registry);
         for (Role role : Role.values()) {
-            Gauge.builder("lynse.role", membership, node -> MembershipPolicy.role(node.state()) == role ? 1 : 0)
-                    .tag("role", role.text()).description("1 for the current role of this node").register(registry);
+            Gauge.builder(
+                            "lynse.role",
+                            membership,
+                            node -> MembershipPolicy.role(node.state()) == role ? 1 : 0)
+                    .tag("role", role.text())
+                    .description("1 for the current role of this node")
+                    .register(registry);
         }
     }
 
     private void bindDiskMetrics(MeterRegistry registry) {
         for (DiskLevel level : DiskLevel.values()) {
-            Gauge.builder("lynse.disk.level", engine, unlessQuarantined(node -> node.health().disk().level() == level ? 1 : 0))
-                    .tag("level", level.text()).description("1 for the current level of free disk space; full: writes are rejected").register(registry);
+            Gauge.builder(
+                            "lynse.disk.level",
+                            engine,
+                            unlessQuarantined(
+                                    node -> node.health().disk().level() == level ? 1 : 0))
+                    .tag("level", level.text())
+                    .description(
+                            "1 for the current level of free disk space; full: writes are rejected")
+                    .register(registry);
         }
-        Gauge.builder("lynse.disk.free", engine, unlessQuarantined(node -> node.health().disk().freeBytes())).baseUnit("bytes").register(registry);
-        Gauge.builder("lynse.disk.soft.free", engine, unlessQuarantined(node -> node.health().disk().watermarks().softFreeBytes()))
-                .baseUnit("bytes").description("free space below which the disk level is low").register(registry);
-        Gauge.builder("lynse.disk.hard.free", engine, unlessQuarantined(node -> node.health().disk().watermarks().hardFreeBytes()))
-                .baseUnit("bytes").description("free space below which writes are rejected").register(registry);
+        Gauge.builder(
+                        "lynse.disk.free",
+                        engine,
+                        unlessQuarantined(node -> node.health().disk().freeBytes()))
+                .baseUnit("bytes")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.disk.soft.free",
+                        engine,
+                        unlessQuarantined(
+                                node -> node.health().disk().watermarks().softFreeBytes()))
+                .baseUnit("bytes")
+                .description("free space below which the disk level is low")
+                .register(registry);
+        Gauge.builder(
+                        "lynse.disk.hard.free",
+                        engine,
+                        unlessQuarantined(
+                                node -> node.health().disk().watermarks().hardFreeBytes()))
+                .baseUnit("bytes")
+                .description("free space below which writes are rejected")
+                .register(registry);
     }
 
     private void bindLogMetrics(MeterRegistry registry) {
-        Gauge.builder("lynse.log", engine, unlessQuarantined(node -> node.health().retainedLog().bytes())).baseUnit("bytes").description("total size of the log segments").register(registry);
+        Gauge.builder(
+                        "lynse.log",
+                        engine,
+                        unlessQuarantined(node -> node.health().retainedLog().bytes()))
+                .baseUnit("bytes")
+                .description("total size of the log segments")
+                .register(registry);
         bindRetainedLog(registry, "checkpoint", RetentionClaim.Checkpoint.class);
         bindRetainedLog(registry, "follower", RetentionClaim.Follower.class);
         bindRetainedLog(registry, "pin", RetentionClaim.Pin.class);
     }
 
-    private void bindRetainedLog(MeterRegistry registry, String holder, Class<? extends RetentionClaim> kind) {
-        Gauge.builder("lynse.log.held", engine, unlessQuarantined(node -> node.health().retainedLog().bytesFor(kind))).baseUnit("bytes").tag("holder", holder)
-                .description("log bytes retained for crash recovery, the slowest follower, or a snapshot or backup").register(registry);
+    private void bindRetainedLog(
+            MeterRegistry registry, String holder, Class<? extends RetentionClaim> kind) {
+        Gauge.builder(
+                        "lynse.log.held",
+                        engine,
+                        unlessQuarantined(node -> node.health().retainedLog().bytesFor(kind)))
+                .baseUnit("bytes")
+                .tag("holder", holder)
+                .description(
+                        "log bytes retained for crash recovery, the slowest follower, or a snapshot"
+                                + " or backup")
+                .register(registry);
     }
 
     /** Wraps a gauge so that it reports NaN while the node's data is corrupt or being replaced. */
@@ -104,7 +217,11 @@ final class NodeMetrics implements MeterBinder {
         return node -> node.quarantine() != null ? Double.NaN : value.applyAsDouble(node);
     }
 
-    private void engine(MeterRegistry registry, String name, ToDoubleFunction<Engine> value, String description) {
+    private void engine(
+            MeterRegistry registry,
+            String name,
+            ToDoubleFunction<Engine> value,
+            String description) {
         Gauge.builder(name, engine, value).description(description).register(registry);
     }
 

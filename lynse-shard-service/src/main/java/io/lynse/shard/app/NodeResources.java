@@ -4,7 +4,8 @@ import io.lynse.engine.EngineResources;
 import io.lynse.storage.resource.RateLimiter;
 
 /**
- * The thread pools, memory budgets and rate limits of the process. All replicas that the process hosts share them.
+ * The thread pools, memory budgets and rate limits of the process. All replicas that the process
+ * hosts share them.
  *
  * @param snapshotRate limits the bytes that the process sends to all snapshot receivers together
  */

@@ -2,27 +2,38 @@ package io.lynse.shard.app;
 
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
+
+import org.springframework.context.ConfigurableApplicationContext;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.springframework.context.ConfigurableApplicationContext;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
-/** Starts a shard node: {@code --port 7638 --data-dir data/sg0} and the other flags of {@code lynse serve}. */
-@Command(name = "lynse serve", description = "Runs a shard node, either as a standalone server or as a member of a cluster.", sortOptions = false)
+/**
+ * Starts a shard node: {@code --port 7638 --data-dir data/sg0} and the other flags of {@code lynse
+ * serve}.
+ */
+@Command(
+        name = "lynse serve",
+        description =
+                "Runs a shard node, either as a standalone server or as a member of a cluster.",
+        sortOptions = false)
 public final class ShardMain implements Callable<Integer> {
 
     private static final String BENCH = "bench";
 
-    @Mixin
-    private final ServeOptions options = new ServeOptions();
+    @Mixin private final ServeOptions options = new ServeOptions();
 
-    @Option(names = "--adopt-copy", description = "the data directory was copied from another node: give it a new node id")
+    @Option(
+            names = "--adopt-copy",
+            description = "the data directory was copied from another node: give it a new node id")
     private boolean adoptCopy;
 
     private final Consumer<ConfigurableApplicationContext> started;
@@ -37,7 +48,9 @@ public final class ShardMain implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
-        if (args.length > 0 && args[0].equals(BENCH)) System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
+        if (args.length > 0 && args[0].equals(BENCH)) {
+            System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
+        }
         var main = new ShardMain(FatalErrorShutdown::startMonitor);
         int code = ServeCommand.run(main, main.options, List.of(args), System.getenv());
         // On success, the server's threads keep the process running.
@@ -46,7 +59,9 @@ public final class ShardMain implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        System.out.printf("Starting LynseDB server on %s:%d (root: %s)%n", options.host(), options.port(), options.dataDir());
+        System.out.printf(
+                "Starting LynseDB server on %s:%d (root: %s)%n",
+                options.host(), options.port(), options.dataDir());
         try {
             started.accept(options.application(ShardNode.class, properties()).run());
             return 0;
@@ -61,8 +76,15 @@ public final class ShardMain implements Callable<Integer> {
     }
 
     private Map<String, Object> properties() {
-        var properties = new HashMap<String, Object>(Map.of("lynse.grpc.enabled", options.internalRpc(), "spring.lifecycle.timeout-per-shutdown-phase", "10s"));
-        if (adoptCopy) properties.put("lynse.adopt-copy", true); // otherwise the environment decides
+        var properties =
+                new HashMap<String, Object>(
+                        Map.of(
+                                "lynse.grpc.enabled",
+                                options.internalRpc(),
+                                "spring.lifecycle.timeout-per-shutdown-phase",
+                                "10s"));
+        // Otherwise the environment decides.
+        if (adoptCopy) properties.put("lynse.adopt-copy", true);
         return properties;
     }
 }

@@ -26,10 +26,7 @@ import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.lynse.wire.GrpcWeb;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -40,16 +37,25 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
- * The object graph of a shard node. Beans are closed in reverse order: the listeners first, and the engine last, with a final checkpoint.
+ * The object graph of a shard node. Beans are closed in reverse order: the listeners first, and the
+ * engine last, with a final checkpoint.
  *
  * <p>A test can start a node in its own JVM as {@link ShardMain} does:
+ *
  * <pre>{@code
  * var node = new ServeOptions().application(ShardNode.class,
  *         Map.of("lynse.data-dir", dir, "server.port", 0, "lynse.grpc.port", 0)).run();
  * }</pre>
  *
- * <p>The bound ports are {@code local.server.port} and {@code lynse.grpc.local-port} in its environment. Without {@code lynse.grpc.port}, the gRPC port is derived from the HTTP port, as coordinators expect. Closing the context stops the node as SIGTERM does.
+ * <p>The bound ports are {@code local.server.port} and {@code lynse.grpc.local-port} in its
+ * environment. Without {@code lynse.grpc.port}, the gRPC port is derived from the HTTP port, as
+ * coordinators expect. Closing the context stops the node as SIGTERM does.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
@@ -73,11 +79,22 @@ public class ShardNode {
         return Engine.open(settings.engine(), resources.engines());
     }
 
-    /** Gives a copied data directory a new node id. The stored address is replaced by the first view that lists the new id at this node's address, and the node stays inactive until then. The source node's metadata owner state is not inherited. */
+    /**
+     * Gives a copied data directory a new node id. The stored address is replaced by the first view
+     * that lists the new id at this node's address, and the node stays inactive until then. The
+     * source node's metadata owner state is not inherited.
+     */
     private static void adoptCopy(Path directory) {
         try {
-            DataDirectory.adoptCopy(directory, METADATA).ifPresent(original -> log.atWarn()
-                    .addKeyValue("directory", directory).addKeyValue("original", original).log("assigned a new node id to a copied data directory"));
+            DataDirectory.adoptCopy(directory, METADATA)
+                    .ifPresent(
+                            original ->
+                                    log.atWarn()
+                                            .addKeyValue("directory", directory)
+                                            .addKeyValue("original", original)
+                                            .log(
+                                                    "assigned a new node id to a copied data"
+                                                            + " directory"));
         } catch (DataDirectoryException unusable) {
             throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
         }
@@ -86,7 +103,10 @@ public class ShardNode {
     @Bean
     NodeMembership membership(Engine engine) {
         try {
-            return NodeMembership.open(engine.directory(), engine.nodeId(), engine.quarantine() != null || engine.lastLsn().value() > 0);
+            return NodeMembership.open(
+                    engine.directory(),
+                    engine.nodeId(),
+                    engine.quarantine() != null || engine.lastLsn().value() > 0);
         } catch (IOException unusable) {
             throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
         }
@@ -102,12 +122,28 @@ public class ShardNode {
     MetadataOwner owner(Engine engine, Credentials credentials) {
         Path metadataDirectory = engine.directory().resolve(METADATA);
         try {
-            return MetadataOwner.start(metadataDirectory, engine.nodeId(), OwnerSettings.DEFAULT, credentials.channels());
+            return MetadataOwner.start(
+                    metadataDirectory,
+                    engine.nodeId(),
+                    OwnerSettings.DEFAULT,
+                    credentials.channels());
         } catch (IOException unusable) {
-            throw new ShardStartupFailure("cannot open the cluster metadata in " + metadataDirectory + ": " + unusable.getMessage(), unusable);
-        } catch (RuntimeException corrupt) { // Ratis reports corrupt files with unchecked exceptions
-            throw new ShardStartupFailure("the cluster metadata in " + metadataDirectory + " is corrupt: " + corrupt.getMessage()
-                    + ". If other metadata owners are intact, move that directory away and this node will fetch the metadata from them", corrupt);
+            throw new ShardStartupFailure(
+                    "cannot open the cluster metadata in "
+                            + metadataDirectory
+                            + ": "
+                            + unusable.getMessage(),
+                    unusable);
+        } catch (
+                RuntimeException corrupt) { // Ratis reports corrupt files with unchecked exceptions
+            throw new ShardStartupFailure(
+                    "the cluster metadata in "
+                            + metadataDirectory
+                            + " is corrupt: "
+                            + corrupt.getMessage()
+                            + ". If other metadata owners are intact, move that directory away and"
+                            + " this node will fetch the metadata from them",
+                    corrupt);
         }
     }
 
@@ -134,10 +170,21 @@ public class ShardNode {
     /** The member resumes its previous membership, or waits for its first view. */
     @Bean
     MemberDriver member(
-            Engine engine, NodeMembership membership, CatchUp catchUp, GrpcSnapshotSources files, HybridClock clock, GrpcPeers peers, GrpcGroupMetadata metadata,
+            Engine engine,
+            NodeMembership membership,
+            CatchUp catchUp,
+            GrpcSnapshotSources files,
+            HybridClock clock,
+            GrpcPeers peers,
+            GrpcGroupMetadata metadata,
             ShardSettings settings) {
         return MemberDriver.start(
-                engine.storage(), membership, new ReplicaRebuild(engine.storage(), catchUp, files, clock), peers, metadata, settings.replication(),
+                engine.storage(),
+                membership,
+                new ReplicaRebuild(engine.storage(), catchUp, files, clock),
+                peers,
+                metadata,
+                settings.replication(),
                 System::nanoTime);
     }
 
@@ -147,15 +194,38 @@ public class ShardNode {
     }
 
     @Bean
-    Backend backend(Engine engine, NodeMembership membership, HybridClock clock, HttpApiSettings api) {
+    Backend backend(
+            Engine engine, NodeMembership membership, HybridClock clock, HttpApiSettings api) {
         return EngineBackend.create(
-                engine, membership, clock, new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()));
+                engine,
+                membership,
+                clock,
+                new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()));
     }
 
     @Bean
-    GrpcLifecycle grpc(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, RequestBudgets budgets, ShardSettings node,
-            GrpcSettings settings, NodeResources resources, Credentials credentials, WebServerApplicationContext web) {
-        return new GrpcLifecycle(engine, membership, member, owner, budgets, settings, node.catchUp(), resources.snapshotRate(), credentials, web);
+    GrpcLifecycle grpc(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            RequestBudgets budgets,
+            ShardSettings node,
+            GrpcSettings settings,
+            NodeResources resources,
+            Credentials credentials,
+            WebServerApplicationContext web) {
+        return new GrpcLifecycle(
+                engine,
+                membership,
+                member,
+                owner,
+                budgets,
+                settings,
+                node.catchUp(),
+                resources.snapshotRate(),
+                credentials,
+                web);
     }
 
     /** Serves gRPC calls over HTTP for coordinators that cannot reach the gRPC port. */
@@ -169,35 +239,67 @@ public class ShardNode {
         return new DrainLifecycle(member, owner, settings.stopWait());
     }
 
-    /** The node is ready once both listeners are up, because engine recovery finishes earlier. A quarantined node stays alive to report the problem, but is never ready. A node whose member has failed is not ready either, until {@link FatalErrorShutdown} stops it. */
+    /**
+     * The node is ready once both listeners are up, because engine recovery finishes earlier. A
+     * quarantined node stays alive to report the problem, but is never ready. A node whose member
+     * has failed is not ready either, until {@link FatalErrorShutdown} stops it.
+     */
     @Bean
-    ServiceInfo face(ShardSettings settings, GrpcLifecycle grpc, Engine engine, MemberDriver member, MetadataOwner owner) {
+    ServiceInfo face(
+            ShardSettings settings,
+            GrpcLifecycle grpc,
+            Engine engine,
+            MemberDriver member,
+            MetadataOwner owner) {
         return ServiceInfo.node(
-                settings.dataDir(), () -> grpc.isRunning() && engine.quarantine() == null && member.failure() == null && !owner.hasFailed(),
+                settings.dataDir(),
+                () ->
+                        grpc.isRunning()
+                                && engine.quarantine() == null
+                                && member.failure() == null
+                                && !owner.hasFailed(),
                 () -> readinessDetails(engine, member, owner));
     }
 
-    /** Returns the details for the readiness response. A node with a full disk still serves reads, and one failed collection does not affect the others. Such a node is ready, and these details describe what is degraded. */
-    private static Map<String, Object> readinessDetails(Engine engine, MemberDriver member, MetadataOwner owner) {
+    /**
+     * Returns the details for the readiness response. A node with a full disk still serves reads,
+     * and one failed collection does not affect the others. Such a node is ready, and these details
+     * describe what is degraded.
+     */
+    private static Map<String, Object> readinessDetails(
+            Engine engine, MemberDriver member, MetadataOwner owner) {
         String problem = engine.health().fatalFailure();
-        if (member.failure() != null) problem = "replication stopped after a fatal error, and the process will exit to be restarted: " + member.failure();
-        if (problem == null && owner.hasFailed()) problem = "this node's metadata owner has stopped; check the log and restart the node";
+        if (member.failure() != null) {
+            problem =
+                    "replication stopped after a fatal error, and the process will exit to be"
+                            + " restarted: "
+                            + member.failure();
+        }
+        if (problem == null && owner.hasFailed()) {
+            problem = "this node's metadata owner has stopped; check the log and restart the node";
+        }
         var details = new TreeMap<String, Object>();
         if (problem != null) details.put("trouble", problem);
         if (engine.quarantine() != null) return details;
-        String disk = engine.health().isStalled() ? "log waits for room" : engine.health().disk().level().text();
+        String disk =
+                engine.health().isStalled()
+                        ? "log waits for room"
+                        : engine.health().disk().level().text();
         if (!disk.equals("ok")) {
             details.put("disk", disk);
             details.put("disk_free_bytes", engine.health().disk().freeBytes());
         }
         var unavailable = new TreeMap<String, Object>();
-        engine.health().unavailableCollections().forEach((name, reason) -> unavailable.put(name.toString(), reason));
+        engine.health()
+                .unavailableCollections()
+                .forEach((name, reason) -> unavailable.put(name.toString(), reason));
         if (!unavailable.isEmpty()) details.put("unavailable_collections", unavailable);
         return details;
     }
 
     @Bean
-    NodeMetrics nodeMetrics(Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
+    NodeMetrics nodeMetrics(
+            Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
         return new NodeMetrics(engine, membership, catchUp, grpc);
     }
 

@@ -6,36 +6,55 @@ import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.RetentionLimits;
-import java.nio.file.Path;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
+import java.nio.file.Path;
+import java.time.Duration;
+
 /**
  * The settings of a shard node.
  *
  * @param dataDir the data directory, which is created if it does not exist
- * @param adoptCopy whether a directory copied from another node gets a new node id ({@code --adopt-copy})
- * @param diskSoftFree the free space below which the node warns; null for a tenth of the disk, at most 10 GB
- * @param diskHardFree the free space below which the node rejects writes that need more space; null for a twentieth of the disk, at most 2 GB
- * @param kernels whether exact search uses Lynse's SIMD kernels; if false, it uses Lucene's slower code with the same results
- * @param warmUp whether the node uses spare CPU after startup to JIT-compile hot code before the first request
- * @param logFollowerBytes how far a follower may lag and still have the log retained, see {@link RetentionLimits}; null for the engine's default
- * @param logPinAge how long a checkpoint stays pinned for a copy that is never reported as complete; null for the engine's default
- * @param catchUpMbPerSec the total rate in MB/s at which this node sends snapshots to other members; null for the default of {@link CatchUpSettings}
- * @param scrubMbPerSec the rate of the background scrub in MB/s; 0 to scrub only when the checksums of members differ; null for the engine's default
- * @param replicationTimeout how long a replica may make no progress on a write before it is marked stale and writes stop waiting for it; 500 ms to 5 s
+ * @param adoptCopy whether a directory copied from another node gets a new node id ({@code
+ *     --adopt-copy})
+ * @param diskSoftFree the free space below which the node warns; null for a tenth of the disk, at
+ *     most 10 GB
+ * @param diskHardFree the free space below which the node rejects writes that need more space; null
+ *     for a twentieth of the disk, at most 2 GB
+ * @param kernels whether exact search uses Lynse's SIMD kernels; if false, it uses Lucene's slower
+ *     code with the same results
+ * @param warmUp whether the node uses spare CPU after startup to JIT-compile hot code before the
+ *     first request
+ * @param logFollowerBytes how far a follower may lag and still have the log retained, see {@link
+ *     RetentionLimits}; null for the engine's default
+ * @param logPinAge how long a checkpoint stays pinned for a copy that is never reported as
+ *     complete; null for the engine's default
+ * @param catchUpMbPerSec the total rate in MB/s at which this node sends snapshots to other
+ *     members; null for the default of {@link CatchUpSettings}
+ * @param scrubMbPerSec the rate of the background scrub in MB/s; 0 to scrub only when the checksums
+ *     of members differ; null for the engine's default
+ * @param replicationTimeout how long a replica may make no progress on a write before it is marked
+ *     stale and writes stop waiting for it; 500 ms to 5 s
  * @param checksumInterval the time between two comparisons of the members' row checksums
- * @param stopWait how long a stopping node keeps running while the cluster depends on it: as a primary whose replicas are all stale, or as a metadata owner while another owner is down. The node does not wait if no coordinator has probed it for 30 s. Use this for rolling restarts. The wait counts toward the supervisor's kill timeout.
+ * @param stopWait how long a stopping node keeps running while the cluster depends on it: as a
+ *     primary whose replicas are all stale, or as a metadata owner while another owner is down. The
+ *     node does not wait if no coordinator has probed it for 30 s. Use this for rolling restarts.
+ *     The wait counts toward the supervisor's kill timeout.
  */
 @ConfigurationProperties("lynse")
 public record ShardSettings(
-        @DefaultValue(".") Path dataDir, @DefaultValue("false") boolean adoptCopy, @Nullable DataSize diskSoftFree, @Nullable DataSize diskHardFree,
+        @DefaultValue(".") Path dataDir,
+        @DefaultValue("false") boolean adoptCopy,
+        @Nullable DataSize diskSoftFree,
+        @Nullable DataSize diskHardFree,
         @DefaultValue("true") boolean kernels,
         @DefaultValue("true") boolean warmUp,
-        @Nullable DataSize logFollowerBytes, @Nullable Duration logPinAge,
+        @Nullable DataSize logFollowerBytes,
+        @Nullable Duration logPinAge,
         @Nullable Integer catchUpMbPerSec,
         @Nullable Integer scrubMbPerSec,
         @DefaultValue("1s") Duration replicationTimeout,
@@ -43,31 +62,60 @@ public record ShardSettings(
         @DefaultValue("0s") Duration stopWait) {
 
     private static final long BYTES_PER_MB = 1_000_000;
-    private static final Duration REPLICATION_TIMEOUT_MIN = ReplicationSettings.DEFAULT.heartbeat().multipliedBy(2);
+    private static final Duration REPLICATION_TIMEOUT_MIN =
+            ReplicationSettings.DEFAULT.heartbeat().multipliedBy(2);
     private static final Duration REPLICATION_TIMEOUT_MAX = Duration.ofSeconds(5);
 
     public ShardSettings {
         if ((diskSoftFree == null) != (diskHardFree == null)) {
-            throw new IllegalArgumentException("lynse.disk-soft-free and lynse.disk-hard-free must be set together");
+            throw new IllegalArgumentException(
+                    "lynse.disk-soft-free and lynse.disk-hard-free must be set together");
         }
         if (diskSoftFree != null && diskHardFree != null) {
             var unused = new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes());
         }
-        if (logFollowerBytes != null && logFollowerBytes.isNegative()) throw new IllegalArgumentException("lynse.log-follower-bytes must not be negative");
-        if (catchUpMbPerSec != null && catchUpMbPerSec < 1) throw new IllegalArgumentException("lynse.catch-up-mb-per-sec must be at least 1");
-        if (scrubMbPerSec != null && scrubMbPerSec < 0) throw new IllegalArgumentException("lynse.scrub-mb-per-sec must not be negative");
-        if (replicationTimeout.compareTo(REPLICATION_TIMEOUT_MIN) < 0 || replicationTimeout.compareTo(REPLICATION_TIMEOUT_MAX) > 0) {
-            throw new IllegalArgumentException("lynse.replication-timeout must be between " + REPLICATION_TIMEOUT_MIN.toMillis() + "ms and " + REPLICATION_TIMEOUT_MAX.toSeconds() + "s");
+        if (logFollowerBytes != null && logFollowerBytes.isNegative()) {
+            throw new IllegalArgumentException("lynse.log-follower-bytes must not be negative");
         }
-        if (checksumInterval.compareTo(Duration.ofSeconds(1)) < 0) throw new IllegalArgumentException("lynse.checksum-interval must be at least 1s");
-        if (stopWait.isNegative()) throw new IllegalArgumentException("lynse.stop-wait must not be negative");
-        if (logPinAge != null && !logPinAge.isPositive()) throw new IllegalArgumentException("lynse.log-pin-age must be positive");
+        if (catchUpMbPerSec != null && catchUpMbPerSec < 1) {
+            throw new IllegalArgumentException("lynse.catch-up-mb-per-sec must be at least 1");
+        }
+        if (scrubMbPerSec != null && scrubMbPerSec < 0) {
+            throw new IllegalArgumentException("lynse.scrub-mb-per-sec must not be negative");
+        }
+        if (replicationTimeout.compareTo(REPLICATION_TIMEOUT_MIN) < 0
+                || replicationTimeout.compareTo(REPLICATION_TIMEOUT_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "lynse.replication-timeout must be between "
+                            + REPLICATION_TIMEOUT_MIN.toMillis()
+                            + "ms and "
+                            + REPLICATION_TIMEOUT_MAX.toSeconds()
+                            + "s");
+        }
+        if (checksumInterval.compareTo(Duration.ofSeconds(1)) < 0) {
+            throw new IllegalArgumentException("lynse.checksum-interval must be at least 1s");
+        }
+        if (stopWait.isNegative()) {
+            throw new IllegalArgumentException("lynse.stop-wait must not be negative");
+        }
+        if (logPinAge != null && !logPinAge.isPositive()) {
+            throw new IllegalArgumentException("lynse.log-pin-age must be positive");
+        }
     }
 
     EngineSettings engine() {
-        EngineSettings settings = EngineSettings.of(dataDir).withKernels(kernels).withWarmUp(warmUp).withRetention(retention());
-        if (scrubMbPerSec != null) settings = settings.withScrubBytesPerSecond(scrubMbPerSec * BYTES_PER_MB);
-        return diskSoftFree == null || diskHardFree == null ? settings : settings.withWatermarks(new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes()));
+        EngineSettings settings =
+                EngineSettings.of(dataDir)
+                        .withKernels(kernels)
+                        .withWarmUp(warmUp)
+                        .withRetention(retention());
+        if (scrubMbPerSec != null) {
+            settings = settings.withScrubBytesPerSecond(scrubMbPerSec * BYTES_PER_MB);
+        }
+        return diskSoftFree == null || diskHardFree == null
+                ? settings
+                : settings.withWatermarks(
+                        new Watermarks(diskSoftFree.toBytes(), diskHardFree.toBytes()));
     }
 
     ReplicationSettings replication() {
@@ -76,12 +124,15 @@ public record ShardSettings(
 
     CatchUpSettings catchUp() {
         CatchUpSettings defaults = CatchUpSettings.DEFAULT;
-        return catchUpMbPerSec == null ? defaults : defaults.withBytesPerSecond(catchUpMbPerSec * BYTES_PER_MB);
+        return catchUpMbPerSec == null
+                ? defaults
+                : defaults.withBytesPerSecond(catchUpMbPerSec * BYTES_PER_MB);
     }
 
     private RetentionLimits retention() {
         RetentionLimits defaults = RetentionLimits.DEFAULT;
         return new RetentionLimits(
-                logFollowerBytes == null ? defaults.followerBytesMax() : logFollowerBytes.toBytes(), logPinAge == null ? defaults.pinAgeMax() : logPinAge);
+                logFollowerBytes == null ? defaults.followerBytesMax() : logFollowerBytes.toBytes(),
+                logPinAge == null ? defaults.pinAgeMax() : logPinAge);
     }
 }

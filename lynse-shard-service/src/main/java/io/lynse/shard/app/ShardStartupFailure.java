@@ -1,9 +1,13 @@
 package io.lynse.shard.app;
 
 import io.lynse.storage.directory.StorageOpenException;
+
 import org.springframework.boot.web.server.PortInUseException;
 
-/** Thrown when a node cannot start. The message is one line that names the port, file or flag, and the remedy. */
+/**
+ * Thrown when a node cannot start. The message is one line that names the port, file or flag, and
+ * the remedy.
+ */
 final class ShardStartupFailure extends RuntimeException {
 
     ShardStartupFailure(String message, Throwable cause) {
@@ -14,9 +18,14 @@ final class ShardStartupFailure extends RuntimeException {
     static String explain(Throwable failed) {
         Throwable rootCause = failed;
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ShardStartupFailure || cause instanceof StorageOpenException) return String.valueOf(cause.getMessage());
+            if (cause instanceof ShardStartupFailure || cause instanceof StorageOpenException) {
+                return String.valueOf(cause.getMessage());
+            }
             if (cause instanceof PortInUseException portInUse) {
-                return "port " + portInUse.getPort() + " (HTTP) is in use; stop the process that uses it, or choose another port with --port";
+                return "port "
+                        + portInUse.getPort()
+                        + " (HTTP) is in use; stop the process that uses it, or choose another port"
+                        + " with --port";
             }
             rootCause = cause;
         }

@@ -23,13 +23,26 @@ public record CollectionLimits(long vectorsMax, long vectorBytesMax) {
      */
     void check(CollectionStats stats, long newRows, long vectorRowBytes) {
         long rows = stats.rows() + newRows;
-        if (vectorsMax > 0 && rows > vectorsMax) throw exceeded("vector count", rows, "max_collection_vectors", vectorsMax);
+        if (vectorsMax > 0 && rows > vectorsMax) {
+            throw exceeded("vector count", rows, "max_collection_vectors", vectorsMax);
+        }
         long bytes = rows * vectorRowBytes;
-        if (vectorBytesMax > 0 && bytes > vectorBytesMax) throw exceeded("vector bytes", bytes, "max_collection_vector_bytes", vectorBytesMax);
+        if (vectorBytesMax > 0 && bytes > vectorBytesMax) {
+            throw exceeded("vector bytes", bytes, "max_collection_vector_bytes", vectorBytesMax);
+        }
     }
 
     private static LynseException exceeded(String what, long resulting, String limit, long max) {
-        return new LynseException(LynseError.invalid(
-                "vectors", "Invalid argument: collection " + what + " " + resulting + " would exceed server " + limit + " " + max));
+        return new LynseException(
+                LynseError.invalid(
+                        "vectors",
+                        "Invalid argument: collection "
+                                + what
+                                + " "
+                                + resulting
+                                + " would exceed server "
+                                + limit
+                                + " "
+                                + max));
     }
 }

@@ -7,8 +7,9 @@ import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
 
 /**
- * Assembles the {@link Backend} of a shard node. Reads go to the engine. On a standalone node, writes and schema changes
- * become log entries. A cluster member rejects them with an error that names its coordinator.
+ * Assembles the {@link Backend} of a shard node. Reads go to the engine. On a standalone node,
+ * writes and schema changes become log entries. A cluster member rejects them with an error that
+ * names its coordinator.
  */
 public final class EngineBackend {
 
@@ -17,9 +18,11 @@ public final class EngineBackend {
     /**
      * Creates the databases over an engine.
      *
-     * @param clock supplies the order stamps of new rows; this constructor advances it past every stored stamp
+     * @param clock supplies the order stamps of new rows; this constructor advances it past every
+     *     stored stamp
      */
-    public static Backend create(Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
+    public static Backend create(
+            Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
         clock.observe(engine.largestStamp());
         var entries = new StandaloneEntries(new StandaloneWriter(engine, membership));
         var catalog = new EngineCatalog(engine, membership, entries);

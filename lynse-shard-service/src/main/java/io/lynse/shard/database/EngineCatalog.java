@@ -19,13 +19,15 @@ import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;
+
 import java.util.List;
 import java.util.Map;
 
 /** Reads the engine's catalog, and changes it by log entries. */
 final class EngineCatalog implements CatalogOperations {
 
-    private static final String DROPPED_NOT_RECREATED = "the existing one was dropped, but its replacement has not been created";
+    private static final String DROPPED_NOT_RECREATED =
+            "the existing one was dropped, but its replacement has not been created";
 
     private final Engine engine;
     private final NodeMembership membership;
@@ -53,7 +55,10 @@ final class EngineCatalog implements CatalogOperations {
         if (replaced && !dropIfExists) return;
         if (replaced) dropDatabase(database, deadline);
         try {
-            entries.apply(EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase(database).build(), deadline);
+            entries.apply(
+                    EntryType.CREATE_DATABASE,
+                    CreateDatabase.newBuilder().setDatabase(database).build(),
+                    deadline);
         } catch (LynseException failed) {
             throw replaced ? failed.afterCompletedStep(DROPPED_NOT_RECREATED) : failed;
         }
@@ -63,7 +68,10 @@ final class EngineCatalog implements CatalogOperations {
     public void dropDatabase(String database, Deadline deadline) {
         membership.requireStandalone();
         if (!databaseExists(database)) return;
-        entries.apply(EntryType.DROP_DATABASE, DropDatabase.newBuilder().setDatabase(database).build(), deadline);
+        entries.apply(
+                EntryType.DROP_DATABASE,
+                DropDatabase.newBuilder().setDatabase(database).build(),
+                deadline);
     }
 
     @Override
@@ -81,7 +89,8 @@ final class EngineCatalog implements CatalogOperations {
     }
 
     @Override
-    public CollectionInfo openCollection(CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
+    public CollectionInfo openCollection(
+            CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         Catalog catalog = engine.catalog();
         CollectionInfo existing = catalog.find(name).orElse(null);
         if (existing == null || dropIfExists) membership.requireStandalone();
@@ -98,33 +107,50 @@ final class EngineCatalog implements CatalogOperations {
         }
     }
 
-    private CollectionInfo createCollection(CollectionName name, CollectionSpec spec, Deadline deadline) {
-        var create = CreateCollection.newBuilder()
-                .setDatabase(name.database())
-                .setCollection(name.collection())
-                .setDimension(spec.dimension())
-                .setElementType(Wire.elementType(spec.elementType()));
+    private CollectionInfo createCollection(
+            CollectionName name, CollectionSpec spec, Deadline deadline) {
+        var create =
+                CreateCollection.newBuilder()
+                        .setDatabase(name.database())
+                        .setCollection(name.collection())
+                        .setDimension(spec.dimension())
+                        .setElementType(Wire.elementType(spec.elementType()));
         if (spec.description() != null) create.setDescription(spec.description());
         try {
-            return StandaloneEntries.expect(CollectionChanged.class, entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline)).info();
+            return StandaloneEntries.expect(
+                            CollectionChanged.class,
+                            entries.apply(EntryType.CREATE_COLLECTION, create.build(), deadline))
+                    .info();
         } catch (LynseException raced) {
             // Another client created the collection first, so open that one.
-            if (raced.error() instanceof LynseError.AlreadyExists) return requireSameElementType(describeCollection(name), spec);
+            if (raced.error() instanceof LynseError.AlreadyExists) {
+                return requireSameElementType(describeCollection(name), spec);
+            }
             throw raced;
         }
     }
 
-    private static CollectionInfo requireSameElementType(CollectionInfo existing, CollectionSpec spec) {
+    private static CollectionInfo requireSameElementType(
+            CollectionInfo existing, CollectionSpec spec) {
         if (existing.elementType() == spec.elementType()) return existing;
-        throw new LynseException(LynseError.invalid("dtypes", "Invalid argument: collection vector dtype "
-                + existing.elementType().text() + " does not match requested dtype " + spec.elementType().text()));
+        throw new LynseException(
+                LynseError.invalid(
+                        "dtypes",
+                        "Invalid argument: collection vector dtype "
+                                + existing.elementType().text()
+                                + " does not match requested dtype "
+                                + spec.elementType().text()));
     }
 
     @Override
     public CollectionInfo describeCollection(CollectionName name) {
         Catalog catalog = engine.catalog();
         requireDatabase(catalog, name.database());
-        return catalog.find(name).orElseThrow(() -> new LynseException(new LynseError.NotFound("collection", name.collection())));
+        return catalog.find(name)
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        new LynseError.NotFound("collection", name.collection())));
     }
 
     @Override
@@ -134,13 +160,19 @@ final class EngineCatalog implements CatalogOperations {
         requireDatabase(catalog, name.database());
         CollectionInfo existing = catalog.find(name).orElse(null);
         if (existing == null) return;
-        entries.apply(EntryType.DROP_COLLECTION, DropCollection.newBuilder().setCollectionId(existing.id().value()).build(), deadline);
+        entries.apply(
+                EntryType.DROP_COLLECTION,
+                DropCollection.newBuilder().setCollectionId(existing.id().value()).build(),
+                deadline);
     }
 
     @Override
     public void updateDescription(CollectionName name, String description, Deadline deadline) {
         membership.requireStandalone();
-        var update = UpdateCollection.newBuilder().setCollectionId(collectionId(name).value()).setDescription(description);
+        var update =
+                UpdateCollection.newBuilder()
+                        .setCollectionId(collectionId(name).value())
+                        .setDescription(description);
         entries.apply(EntryType.UPDATE_COLLECTION, update.build(), deadline);
     }
 
@@ -160,6 +192,8 @@ final class EngineCatalog implements CatalogOperations {
     }
 
     private static void requireDatabase(Catalog catalog, String database) {
-        if (!catalog.hasDatabase(database)) throw new LynseException(new LynseError.NotFound("database", database));
+        if (!catalog.hasDatabase(database)) {
+            throw new LynseException(new LynseError.NotFound("database", database));
+        }
     }
 }

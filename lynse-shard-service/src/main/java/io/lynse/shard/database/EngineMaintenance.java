@@ -18,8 +18,10 @@ import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /** Runs index and storage operations on this node. */
 final class EngineMaintenance implements MaintenanceOperations {
@@ -29,7 +31,11 @@ final class EngineMaintenance implements MaintenanceOperations {
     private final EngineCatalog catalog;
     private final StandaloneEntries entries;
 
-    EngineMaintenance(Engine engine, NodeMembership membership, EngineCatalog catalog, StandaloneEntries entries) {
+    EngineMaintenance(
+            Engine engine,
+            NodeMembership membership,
+            EngineCatalog catalog,
+            StandaloneEntries entries) {
         this.engine = engine;
         this.membership = membership;
         this.catalog = catalog;
@@ -37,12 +43,18 @@ final class EngineMaintenance implements MaintenanceOperations {
     }
 
     /**
-     * Records the index setting in the log and waits for the background build. Searches are exact until the build completes.
+     * Records the index setting in the log and waits for the background build. Searches are exact
+     * until the build completes.
      *
-     * @throws LynseException OutcomeUnknown if the build is still running at the deadline, or Conflict if this node cannot build the index
+     * @throws LynseException OutcomeUnknown if the build is still running at the deadline, or
+     *     Conflict if this node cannot build the index
      */
     @Override
-    public void setIndex(CollectionName name, @Nullable IndexMode mode, IndexParameters parameters, Deadline deadline) {
+    public void setIndex(
+            CollectionName name,
+            @Nullable IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
         membership.requireStandalone();
         CollectionId collection = catalog.collectionId(name);
         var setting = IndexSetting.newBuilder();
@@ -52,19 +64,43 @@ final class EngineMaintenance implements MaintenanceOperations {
             }
             setting.setMode(mode.text()).setParameters(IndexWire.message(parameters));
         }
-        entries.apply(EntryType.UPDATE_COLLECTION, UpdateCollection.newBuilder().setCollectionId(collection.value()).setIndex(setting).build(), deadline);
-        IndexState state = IndexBuildWaiter.await(engine.indexBuilt(collection), deadline).orElseThrow(() -> new LynseException(
-                new LynseError.OutcomeUnknown("the index " + (mode == null ? "" : mode.text() + " ") + "is not built yet ("
-                        + engine.indexState(collection).text() + "); the build goes on")));
+        entries.apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder()
+                        .setCollectionId(collection.value())
+                        .setIndex(setting)
+                        .build(),
+                deadline);
+        IndexState state =
+                IndexBuildWaiter.await(engine.indexBuilt(collection), deadline)
+                        .orElseThrow(
+                                () ->
+                                        new LynseException(
+                                                new LynseError.OutcomeUnknown(
+                                                        "the index "
+                                                                + (mode == null
+                                                                        ? ""
+                                                                        : mode.text() + " ")
+                                                                + "is not built yet ("
+                                                                + engine.indexState(collection)
+                                                                        .text()
+                                                                + "); the build goes on")));
         IndexState.Problem problem = state.problem();
-        if (state.phase() == IndexState.Phase.FAILED && problem != null) throw new LynseException(new LynseError.Conflict("index not built; searches remain exact: " + problem.text()));
+        if (state.phase() == IndexState.Phase.FAILED && problem != null) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "index not built; searches remain exact: " + problem.text()));
+        }
     }
 
     @Override
     public long compact(CollectionName name, Deadline deadline) {
         membership.requireStandalone();
-        Compact compact = Compact.newBuilder().setCollectionId(catalog.collectionId(name).value()).build();
-        return StandaloneEntries.expect(RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline)).removed();
+        Compact compact =
+                Compact.newBuilder().setCollectionId(catalog.collectionId(name).value()).build();
+        return StandaloneEntries.expect(
+                        RowsCompacted.class, entries.apply(EntryType.COMPACT, compact, deadline))
+                .removed();
     }
 
     /** Acknowledged writes are already fsynced in the log, so only a checkpoint has work to do. */

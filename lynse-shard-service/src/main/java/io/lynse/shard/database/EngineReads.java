@@ -14,6 +14,7 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.shard.membership.NodeMembership;
+
 import java.util.HashSet;
 
 /** Reads and counts the rows of this node. */
@@ -30,9 +31,23 @@ final class EngineReads implements ReadOperations {
     }
 
     @Override
-    public Rows read(CollectionName name, RowSelection selection, boolean withVectors, boolean withFields, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public Rows read(
+            CollectionName name,
+            RowSelection selection,
+            boolean withVectors,
+            boolean withFields,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         membership.checkDirectRead(reading);
-        Rows rows = engine.read(catalog.collectionId(name), selection, withVectors, withFields, memory, deadline);
+        Rows rows =
+                engine.read(
+                        catalog.collectionId(name),
+                        selection,
+                        withVectors,
+                        withFields,
+                        memory,
+                        deadline);
         if (selection instanceof RowSelection.ById(Ids wanted)) requireAllFound(wanted, rows);
         return rows;
     }
@@ -42,7 +57,11 @@ final class EngineReads implements ReadOperations {
         if (rows.size() == wanted.size()) return;
         var found = new HashSet<>(rows.ids().toList());
         for (RowId id : wanted.toList()) {
-            if (!found.contains(id)) throw new LynseException(LynseError.invalid("ids", "Invalid argument: external id " + id + " does not exist"));
+            if (!found.contains(id)) {
+                throw new LynseException(
+                        LynseError.invalid(
+                                "ids", "Invalid argument: external id " + id + " does not exist"));
+            }
         }
     }
 
@@ -53,7 +72,8 @@ final class EngineReads implements ReadOperations {
     }
 
     @Override
-    public CollectionStats stats(CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
+    public CollectionStats stats(
+            CollectionName name, boolean withFieldNames, ReadContext reading, Deadline deadline) {
         membership.checkDirectRead(reading);
         return engine.stats(catalog.collectionId(name), withFieldNames);
     }

@@ -25,16 +25,31 @@ final class EngineSearch implements SearchOperations {
     }
 
     @Override
-    public SearchResult search(CollectionName name, Query query, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public SearchResult search(
+            CollectionName name,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         membership.checkDirectRead(reading);
         CollectionId collection = catalog.collectionId(name);
-        return new SearchResult(engine.search(collection, query, memory, deadline), engine.stats(collection, false).holdsTextIds());
+        return new SearchResult(
+                engine.search(collection, query, memory, deadline),
+                engine.stats(collection, false).holdsTextIds());
     }
 
     @Override
-    public BatchSearchResult batchSearch(CollectionName name, Vectors queries, Query.Options options, RequestMemory memory, ReadContext reading, Deadline deadline) {
+    public BatchSearchResult batchSearch(
+            CollectionName name,
+            Vectors queries,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
         membership.checkDirectRead(reading);
         CollectionId collection = catalog.collectionId(name);
-        return new BatchSearchResult(engine.batchSearch(collection, queries, options, memory, deadline), engine.stats(collection, false).holdsTextIds());
+        return new BatchSearchResult(
+                engine.batchSearch(collection, queries, options, memory, deadline),
+                engine.stats(collection, false).holdsTextIds());
     }
 }

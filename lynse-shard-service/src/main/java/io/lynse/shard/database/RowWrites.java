@@ -23,9 +23,11 @@ import io.lynse.storage.entry.ApplyResult.RowsWritten;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.EntryType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** Turns the row writes of a standalone node into log entries. */
 final class RowWrites implements WriteOperations {
@@ -37,7 +39,13 @@ final class RowWrites implements WriteOperations {
     private final HybridClock clock;
     private final CollectionLimits limits;
 
-    RowWrites(Engine engine, NodeMembership membership, EngineCatalog catalog, StandaloneEntries entries, HybridClock clock, CollectionLimits limits) {
+    RowWrites(
+            Engine engine,
+            NodeMembership membership,
+            EngineCatalog catalog,
+            StandaloneEntries entries,
+            HybridClock clock,
+            CollectionLimits limits) {
         this.engine = engine;
         this.membership = membership;
         this.catalog = catalog;
@@ -47,24 +55,41 @@ final class RowWrites implements WriteOperations {
     }
 
     @Override
-    public Ids write(CollectionName name, RowBatch batch, @Nullable IdempotencyKey key, RequestMemory memory, Deadline deadline) {
+    public Ids write(
+            CollectionName name,
+            RowBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
         membership.requireStandalone();
         CollectionInfo collection = catalog.describeCollection(name);
         if (batch.count() == 0) return Ids.NONE;
         checkBatch(collection, batch);
-        RequestId request = key == null ? randomRequestId() : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
+        RequestId request =
+                key == null
+                        ? randomRequestId()
+                        : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
         // A retry changes nothing, so it cannot exceed a limit.
         if (key == null || !engine.isDuplicate(request)) checkLimits(collection, batch);
         BulkMessage rows = Wire.rowsEntry(collection.id(), batch, clock.next(), request);
-        return StandaloneEntries.expect(RowsWritten.class, entries.apply(EntryType.WRITE_ROWS, rows, memory, deadline)).ids();
+        return StandaloneEntries.expect(
+                        RowsWritten.class,
+                        entries.apply(EntryType.WRITE_ROWS, rows, memory, deadline))
+                .ids();
     }
 
-    /** Validates a batch early. The same rules run at apply time, but a rejection there is cached and uses up the idempotency key. */
+    /**
+     * Validates a batch early. The same rules run at apply time, but a rejection there is cached
+     * and uses up the idempotency key.
+     */
     private static void checkBatch(CollectionInfo collection, RowBatch batch) {
         int dimension = collection.dimension();
         int actual = batch.vectors().dimension();
         if (dimension != 0 && dimension != actual) {
-            throw new LynseException(LynseError.invalid("vectors", "Dimension mismatch: expected " + dimension + ", got " + actual));
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vectors",
+                            "Dimension mismatch: expected " + dimension + ", got " + actual));
         }
         BatchRules.check(batch, collection.elementType());
     }
@@ -76,7 +101,8 @@ final class RowWrites implements WriteOperations {
         try {
             limits.check(stats, batch.count(), rowBytes);
         } catch (LynseException exceeded) {
-            // Rows that an upsert replaces need no capacity. Looking them up is worth the cost only at the limit.
+            // Rows that an upsert replaces need no capacity. Looking them up is worth the cost only
+            // at the limit.
             if (batch.kind() == WriteKind.ADD) throw exceeded;
             limits.check(stats, newRows(collection.id(), batch), rowBytes);
         }
@@ -89,18 +115,32 @@ final class RowWrites implements WriteOperations {
     }
 
     @Override
-    public void setDeleted(CollectionName name, Ids ids, boolean deleted, @Nullable IdempotencyKey key, Deadline deadline) {
+    public void setDeleted(
+            CollectionName name,
+            Ids ids,
+            boolean deleted,
+            @Nullable IdempotencyKey key,
+            Deadline deadline) {
         membership.requireStandalone();
         CollectionId collection = catalog.collectionId(name);
         if (ids.size() == 0) return;
-        RequestId request = key == null ? randomRequestId() : new RequestId(key.writeId(collection, ""), RequestDigest.of(ids, deleted));
-        entries.apply(EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
+        RequestId request =
+                key == null
+                        ? randomRequestId()
+                        : new RequestId(
+                                key.writeId(collection, ""), RequestDigest.of(ids, deleted));
+        entries.apply(
+                EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
     }
 
     /** Returns a random id for a request without an idempotency key. */
     private static RequestId randomRequestId() {
         UUID id = UUID.randomUUID();
-        byte[] bytes = ByteBuffer.allocate(RequestId.WRITE_ID_BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).array();
+        byte[] bytes =
+                ByteBuffer.allocate(RequestId.WRITE_ID_BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .array();
         return new RequestId(bytes, 0);
     }
 }

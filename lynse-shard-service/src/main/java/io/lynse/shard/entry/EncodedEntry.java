@@ -1,9 +1,11 @@
 package io.lynse.shard.entry;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.memory.RequestMemory;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
+
 import java.nio.ByteBuffer;
 
 /** An encoded entry that has not been appended to the log yet. */

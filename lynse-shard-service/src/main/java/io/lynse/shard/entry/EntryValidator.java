@@ -1,17 +1,17 @@
 package io.lynse.shard.entry;
 
+import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation.ClaimKey;
 import io.lynse.engine.apply.VectorOperation.Compact;
+import io.lynse.engine.apply.VectorOperation.ComputeChecksum;
 import io.lynse.engine.apply.VectorOperation.CreateCollection;
 import io.lynse.engine.apply.VectorOperation.CreateDatabase;
 import io.lynse.engine.apply.VectorOperation.DropCollection;
 import io.lynse.engine.apply.VectorOperation.DropDatabase;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
-import io.lynse.engine.apply.VectorOperation.ComputeChecksum;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
-import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
@@ -22,9 +22,10 @@ import io.lynse.storage.entry.WriteId;
 import io.lynse.wire.v1.EntryType;
 
 /**
- * Validates an entry before it is appended. Every logged entry is applied on each replica and replayed after a restart,
- * so it must be decodable and must already contain its write id and timestamp. Checks that depend on stored rows, such
- * as whether an id exists or the dimension matches, run when the entry is applied.
+ * Validates an entry before it is appended. Every logged entry is applied on each replica and
+ * replayed after a restart, so it must be decodable and must already contain its write id and
+ * timestamp. Checks that depend on stored rows, such as whether an id exists or the dimension
+ * matches, run when the entry is applied.
  */
 public final class EntryValidator {
 
@@ -37,11 +38,14 @@ public final class EntryValidator {
      */
     public static ParsedEntry parse(EncodedEntry entry) {
         if (entry.version() != EncodedEntry.VERSION) {
-            throw invalid("entry_version", "entry version " + entry.version() + " is not supported by this node");
+            throw invalid(
+                    "entry_version",
+                    "entry version " + entry.version() + " is not supported by this node");
         }
         EntryType type = EntryType.forNumber(entry.type());
         if (type == null || type == EntryType.ENTRY_TYPE_UNSPECIFIED) {
-            throw invalid("entry_type", "entry type " + entry.type() + " is not supported by this node");
+            throw invalid(
+                    "entry_type", "entry type " + entry.type() + " is not supported by this node");
         }
         var parsed = EntryDecoder.parse(entry.type(), entry.version(), entry.payload());
         validate(parsed);
@@ -50,10 +54,12 @@ public final class EntryValidator {
 
     /**
      * Applies the additional rule for an entry of a shard group.
+     *
      * @throws LynseException InvalidArgument if the entry creates a collection without an id
      */
     static void requireReplicable(ParsedEntry parsed) {
-        // A standalone node may generate the id, but the members of a group could each choose a different one.
+        // A standalone node may generate the id, but the members of a group could each choose a
+        // different one.
         if (parsed.decoded().entry() instanceof CreateCollection create && create.id() == null) {
             throw invalid("collection_id", "a collection id is required");
         }
@@ -65,19 +71,32 @@ public final class EntryValidator {
             case Malformed(var error) -> throw new LynseException(error);
             case WriteRows(_, RowBatch batch, long clock) -> {
                 requireWriteId(writeId);
-                if (clock <= 0) throw invalid("stamps", "a write must carry the clock value of the server that accepted it");
+                if (clock <= 0) {
+                    throw invalid(
+                            "stamps",
+                            "a write must carry the clock value of the server that accepted it");
+                }
                 if (batch.count() == 0) throw invalid("vectors", "vectors cannot be empty");
-                if (batch.ids() == null && batch.kind() == WriteKind.UPSERT) throw invalid("ids", "an upsert requires ids");
+                if (batch.ids() == null && batch.kind() == WriteKind.UPSERT) {
+                    throw invalid("ids", "an upsert requires ids");
+                }
             }
             case MarkRows _, ClaimKey _ -> requireWriteId(writeId);
-            case ComputeChecksum _ -> throw invalid("entry_type", "only the primary may append a checksum entry");
+            case ComputeChecksum _ ->
+                    throw invalid("entry_type", "only the primary may append a checksum entry");
             case DropDatabase(String database, _) -> Names.database(database);
-            case CreateDatabase _, CreateCollection _, DropCollection _, UpdateCollection _, Compact _ -> {}
+            case CreateDatabase _,
+                    CreateCollection _,
+                    DropCollection _,
+                    UpdateCollection _,
+                    Compact _ -> {}
         }
     }
 
     private static void requireWriteId(WriteId writeId) {
-        if (writeId.equals(WriteId.NONE)) throw invalid("write_id", "a write id must have 16 bytes and must not be all zeros");
+        if (writeId.equals(WriteId.NONE)) {
+            throw invalid("write_id", "a write id must have 16 bytes and must not be all zeros");
+        }
     }
 
     private static LynseException invalid(String field, String reason) {

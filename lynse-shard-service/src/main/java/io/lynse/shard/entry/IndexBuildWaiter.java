@@ -4,6 +4,7 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -16,16 +17,21 @@ public final class IndexBuildWaiter {
     private IndexBuildWaiter() {}
 
     /** Returns the final index state, or empty if the build is still running at the deadline. */
-    public static Optional<IndexState> await(CompletableFuture<IndexState> built, Deadline deadline) {
+    public static Optional<IndexState> await(
+            CompletableFuture<IndexState> built, Deadline deadline) {
         try {
             return Optional.of(built.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException timeout) {
             return Optional.empty();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(new LynseError.OutcomeUnknown("the node is stopping; the build resumes after the restart"), interrupted);
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown(
+                            "the node is stopping; the build resumes after the restart"),
+                    interrupted);
         } catch (ExecutionException failed) {
-            throw new IllegalStateException("the index build future failed unexpectedly", failed.getCause());
+            throw new IllegalStateException(
+                    "the index build future failed unexpectedly", failed.getCause());
         }
     }
 }

@@ -11,16 +11,26 @@ import io.lynse.shard.membership.LeaseGate;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Submits one request of a coordinator to the replication protocol of this node's shard group. */
 public final class ReplicatedWriter extends EntryWriter {
 
-    /** The reply to a retry that is outside the deduplication window. Applying it again could undo newer writes. */
-    private static final ApplyResult OUTSIDE_DEDUPLICATION_WINDOW = new ApplyResult(Lsn.NONE, new ApplyResult.Rejected(
-            new LynseError.OutcomeUnknown("Write outcome unknown: the retry is outside the deduplication window. Read the rows to check.")));
+    /**
+     * The reply to a retry that is outside the deduplication window. Applying it again could undo
+     * newer writes.
+     */
+    private static final ApplyResult OUTSIDE_DEDUPLICATION_WINDOW =
+            new ApplyResult(
+                    Lsn.NONE,
+                    new ApplyResult.Rejected(
+                            new LynseError.OutcomeUnknown(
+                                    "Write outcome unknown: the retry is outside the deduplication"
+                                            + " window. Read the rows to check.")));
 
     private final Engine engine;
     private final MemberDriver member;
@@ -30,13 +40,15 @@ public final class ReplicatedWriter extends EntryWriter {
     /**
      * The conditions under which the primary may append a coordinator's write.
      *
-     * @param fence      the shard group and primary epoch that the coordinator expects
-     * @param lease      the coordinator lease that the write depends on, or null if it depends on none
-     * @param retrySince for a retry, an LSN at or below the group's committed LSN before the first attempt; otherwise null
+     * @param fence the shard group and primary epoch that the coordinator expects
+     * @param lease the coordinator lease that the write depends on, or null if it depends on none
+     * @param retrySince for a retry, an LSN at or below the group's committed LSN before the first
+     *     attempt; otherwise null
      */
     public record Conditions(Fence fence, @Nullable LeaseEpoch lease, @Nullable Lsn retrySince) {}
 
-    public ReplicatedWriter(Engine engine, MemberDriver member, LeaseGate leases, Conditions conditions) {
+    public ReplicatedWriter(
+            Engine engine, MemberDriver member, LeaseGate leases, Conditions conditions) {
         this.engine = engine;
         this.member = member;
         this.leases = leases;
@@ -44,14 +56,18 @@ public final class ReplicatedWriter extends EntryWriter {
     }
 
     @Override
-    CompletableFuture<ApplyResult> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+    CompletableFuture<ApplyResult> submit(
+            ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         EntryValidator.requireReplicable(entry);
         Lsn retrySince = conditions.retrySince();
         if (retrySince != null && !engine.isWithinDeduplicationWindow(retrySince)) {
             CompletableFuture<ApplyResult> firstAttempt = engine.log().duplicateResult(entry);
-            return firstAttempt == null ? CompletableFuture.completedFuture(OUTSIDE_DEDUPLICATION_WINDOW) : firstAttempt;
+            return firstAttempt == null
+                    ? CompletableFuture.completedFuture(OUTSIDE_DEDUPLICATION_WINDOW)
+                    : firstAttempt;
         }
-        Supplier<CompletableFuture<ApplyResult>> write = () -> member.write(conditions.fence(), entry, memory, deadline);
+        Supplier<CompletableFuture<ApplyResult>> write =
+                () -> member.write(conditions.fence(), entry, memory, deadline);
         LeaseEpoch lease = conditions.lease();
         return lease == null ? write.get() : leases.runChange(lease, deadline, write);
     }

@@ -7,6 +7,7 @@ import io.lynse.model.Deadline;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
+
 import java.util.concurrent.CompletableFuture;
 
 /** Submits entries directly to the engine of a node that is not a cluster member. Thread-safe. */
@@ -20,9 +21,14 @@ public final class StandaloneWriter extends EntryWriter {
         this.membership = membership;
     }
 
-    /** @throws LynseException Conflict if this node is a cluster member; Unavailable if it is joining a cluster */
+    /**
+     * @throws LynseException Conflict if this node is a cluster member; Unavailable if it is
+     *     joining a cluster
+     */
     @Override
-    CompletableFuture<ApplyResult> submit(ParsedEntry entry, RequestMemory memory, Deadline deadline) {
-        return membership.appendStandalone(epoch -> ApplyWaiter.submitRetaining(memory, () -> engine.submit(epoch, entry)));
+    CompletableFuture<ApplyResult> submit(
+            ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+        return membership.appendStandalone(
+                epoch -> ApplyWaiter.submitRetaining(memory, () -> engine.submit(epoch, entry)));
     }
 }

@@ -24,10 +24,13 @@ final class ApplyResultWire {
             // The caller supplied the ids, because a group member never generates them.
             case ApplyResult.RowsWritten _ -> out.setRows(RowsWritten.getDefaultInstance());
             case ApplyResult.RowsMarked _ -> out.setMarked(RowsMarked.getDefaultInstance());
-            case ApplyResult.RowsCompacted(long removed) -> out.setCompacted(RowsCompacted.newBuilder().setRemoved(removed));
-            case ApplyResult.KeyClaimed(var ids) -> out.setClaimed(ids == null
-                    ? KeyClaimed.getDefaultInstance()
-                    : KeyClaimed.newBuilder().setIds(Wire.range(ids)).build());
+            case ApplyResult.RowsCompacted(long removed) ->
+                    out.setCompacted(RowsCompacted.newBuilder().setRemoved(removed));
+            case ApplyResult.KeyClaimed(var ids) ->
+                    out.setClaimed(
+                            ids == null
+                                    ? KeyClaimed.getDefaultInstance()
+                                    : KeyClaimed.newBuilder().setIds(Wire.range(ids)).build());
             case ApplyResult.DatabaseChanged _ -> {}
             case ApplyResult.CollectionChanged(var info) -> {
                 try {
@@ -47,6 +50,8 @@ final class ApplyResultWire {
      * @throws LynseException NotFound if the collection has been dropped
      */
     static CollectionState collectionState(CollectionStats stats, Engine engine) {
-        return Wire.state(stats).toBuilder().setIndexState(engine.indexState(stats.info().id()).text()).build();
+        return Wire.state(stats).toBuilder()
+                .setIndexState(engine.indexState(stats.info().id()).text())
+                .build();
     }
 }

@@ -1,17 +1,22 @@
 package io.lynse.shard.grpc;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lynse.memory.RequestMemory;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.ChunkStream;
 import io.lynse.wire.v1.Chunk;
+
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Sends a response that may exceed one message in chunks of at most 1 MiB, {@linkplain FlowControlledReply with flow control}. */
+/**
+ * Sends a response that may exceed one message in chunks of at most 1 MiB, {@linkplain
+ * FlowControlledReply with flow control}.
+ */
 final class ChunkedReply {
 
     private static final int CHUNK_BYTES_MAX = 1 << 20;
@@ -29,20 +34,32 @@ final class ChunkedReply {
      * @param memory holds the response, and is closed after sending
      */
     void send(Executor executor, RequestMemory memory, Supplier<BulkMessage> response) {
-        executor.execute(Context.current().wrap(() -> {
-            try (memory) {
-                BulkMessage message = response.get();
-                message.writeTo(new ChunkStream(message.size(), CHUNK_BYTES_MAX, this::emit));
-                call.complete();
-            } catch (IOException disconnected) {
-                // The caller disconnected or its deadline passed, so there is no one to notify.
-            } catch (RuntimeException failure) {
-                call.fail(failure);
-            } catch (Error fatal) { // for example out of direct memory; otherwise the caller would wait until its deadline
-                call.fail(new IllegalStateException("failed to build the response", fatal));
-                throw fatal;
-            }
-        }));
+        executor.execute(
+                Context.current()
+                        .wrap(
+                                () -> {
+                                    try (memory) {
+                                        BulkMessage message = response.get();
+                                        message.writeTo(
+                                                new ChunkStream(
+                                                        message.size(),
+                                                        CHUNK_BYTES_MAX,
+                                                        this::emit));
+                                        call.complete();
+                                    } catch (IOException disconnected) {
+                                        // The caller disconnected or its deadline passed, so there
+                                        // is no one to notify.
+                                    } catch (RuntimeException failure) {
+                                        call.fail(failure);
+                                    } catch (Error fatal) { // for example out of direct memory;
+                                        // otherwise the caller would wait
+                                        // until its deadline
+                                        call.fail(
+                                                new IllegalStateException(
+                                                        "failed to build the response", fatal));
+                                        throw fatal;
+                                    }
+                                }));
     }
 
     void fail(RuntimeException failure) {

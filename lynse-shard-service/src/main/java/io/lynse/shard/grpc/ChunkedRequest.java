@@ -2,17 +2,23 @@ package io.lynse.shard.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 
-/** Assembles a chunked request in request memory. An instance serves one call, and gRPC invokes it from one thread at a time. */
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * Assembles a chunked request in request memory. An instance serves one call, and gRPC invokes it
+ * from one thread at a time.
+ */
 final class ChunkedRequest implements StreamObserver<Chunk> {
 
     private static final int INITIAL_CAPACITY = 64 * 1024;
@@ -37,7 +43,9 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
                 BulkMessage.Split split = BulkMessage.split(bytes, largeField);
                 return new Parsed<>(parser.parseFrom(split.head()), split.parts().getFirst());
             } catch (InvalidProtocolBufferException malformed) {
-                throw new LynseException(LynseError.invalid("data", "malformed request: " + malformed.getMessage()), malformed);
+                throw new LynseException(
+                        LynseError.invalid("data", "malformed request: " + malformed.getMessage()),
+                        malformed);
             }
         }
     }
@@ -55,7 +63,11 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
      * @param onComplete called once when the request is complete
      * @param onFailure called once if the request is rejected
      */
-    ChunkedRequest(RequestMemory memory, long bytesMax, Consumer<Assembled> onComplete, Consumer<RuntimeException> onFailure) {
+    ChunkedRequest(
+            RequestMemory memory,
+            long bytesMax,
+            Consumer<Assembled> onComplete,
+            Consumer<RuntimeException> onFailure) {
         this.memory = memory;
         this.bytesMax = bytesMax;
         this.onComplete = onComplete;
@@ -68,9 +80,14 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
         ByteBuffer before = bytes;
         long total = (before == null ? 0L : before.position()) + chunk.getData().size();
         try {
-            if (total > bytesMax) throw new LynseException(new LynseError.PayloadTooLarge(total, bytesMax));
-            ByteBuffer into = before == null ? memory.allocate(Math.max(INITIAL_CAPACITY, total)) : before;
-            if (into.capacity() < total) into = memory.grow(into, Math.max(total, Math.min(2L * into.capacity(), bytesMax)));
+            if (total > bytesMax) {
+                throw new LynseException(new LynseError.PayloadTooLarge(total, bytesMax));
+            }
+            ByteBuffer into =
+                    before == null ? memory.allocate(Math.max(INITIAL_CAPACITY, total)) : before;
+            if (into.capacity() < total) {
+                into = memory.grow(into, Math.max(total, Math.min(2L * into.capacity(), bytesMax)));
+            }
             chunk.getData().copyTo(into);
             bytes = into;
         } catch (LynseException rejected) {

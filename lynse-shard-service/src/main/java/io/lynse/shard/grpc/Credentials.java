@@ -3,6 +3,7 @@ package io.lynse.shard.grpc;
 import io.grpc.ManagedChannel;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
+
 import java.util.function.Function;
 
 /** The API keys and TLS settings with which this node and its peers authenticate each other. */

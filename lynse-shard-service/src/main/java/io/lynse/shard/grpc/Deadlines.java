@@ -10,16 +10,22 @@ import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Rejects data path calls that have no deadline, because they could hold threads and memory forever. Health checks and reflection are exempt, because tools may not set a deadline. */
+/**
+ * Rejects data path calls that have no deadline, because they could hold threads and memory
+ * forever. Health checks and reflection are exempt, because tools may not set a deadline.
+ */
 final class Deadlines implements ServerInterceptor {
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (Context.current().getDeadline() != null) return next.startCall(call, headers);
-        StatusRuntimeException rejection = GrpcErrors.toGrpc(LynseError.invalid("deadline", "a call must carry a deadline"));
+        StatusRuntimeException rejection =
+                GrpcErrors.toGrpc(LynseError.invalid("deadline", "a call must carry a deadline"));
         Metadata trailers = rejection.getTrailers();
         call.close(rejection.getStatus(), trailers == null ? new Metadata() : trailers);
         return new ServerCall.Listener<>() {};
@@ -32,7 +38,10 @@ final class Deadlines implements ServerInterceptor {
      */
     static Deadline current() {
         io.grpc.Deadline deadline = Context.current().getDeadline();
-        if (deadline == null) throw new LynseException(LynseError.invalid("deadline", "a call must carry a deadline"));
+        if (deadline == null) {
+            throw new LynseException(
+                    LynseError.invalid("deadline", "a call must carry a deadline"));
+        }
         return Deadline.after(Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     }
 }

@@ -9,6 +9,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.wire.v1.ReadFence;
+
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the fencing fields of a request: shard group, epoch, consistency and lease. */
@@ -48,13 +49,22 @@ final class Fences {
             case DEFAULT -> Consistency.DEFAULT;
             case STRONG -> Consistency.STRONG;
             case UNCONFIRMED -> Consistency.UNCONFIRMED;
-            case UNRECOGNIZED -> throw new LynseException(LynseError.invalid("fence.consistency", "unknown consistency " + fence.getConsistencyValue()));
+            case UNRECOGNIZED ->
+                    throw new LynseException(
+                            LynseError.invalid(
+                                    "fence.consistency",
+                                    "unknown consistency " + fence.getConsistencyValue()));
         };
     }
 
-    /** Returns the group's commit LSN from before the first attempt of a retried write, or null if no earlier attempt is in doubt. */
+    /**
+     * Returns the group's commit LSN from before the first attempt of a retried write, or null if
+     * no earlier attempt is in doubt.
+     */
     static @Nullable Lsn retrySince(io.lynse.wire.v1.Fence fence) {
-        return fence.hasRepeatSince() ? Replies.decode("repeat_since", () -> new Lsn(fence.getRepeatSince())) : null;
+        return fence.hasRepeatSince()
+                ? Replies.decode("repeat_since", () -> new Lsn(fence.getRepeatSince()))
+                : null;
     }
 
     /**
@@ -63,6 +73,8 @@ final class Fences {
      * @throws io.lynse.error.LynseException InvalidArgument if the lease epoch is invalid
      */
     static @Nullable LeaseEpoch lease(io.lynse.wire.v1.Fence fence) {
-        return fence.hasUnderLease() ? Replies.decode("under_lease", () -> new LeaseEpoch(fence.getUnderLease())) : null;
+        return fence.hasUnderLease()
+                ? Replies.decode("under_lease", () -> new LeaseEpoch(fence.getUnderLease()))
+                : null;
     }
 }

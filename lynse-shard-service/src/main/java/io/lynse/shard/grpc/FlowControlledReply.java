@@ -2,15 +2,18 @@ package io.lynse.shard.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Sends a response stream with flow control. Each message is passed to the transport only when it is ready, so a slow reader holds one message in memory, not all.
+ * Sends a response stream with flow control. Each message is passed to the transport only when it
+ * is ready, so a slow reader holds one message in memory, not all.
  *
- * <p>Messages must be sent from a separate thread. gRPC delivers readiness serially with the call's other events, so waiting for it on that thread would deadlock.
+ * <p>Messages must be sent from a separate thread. gRPC delivers readiness serially with the call's
+ * other events, so waiting for it on that thread would deadlock.
  */
 final class FlowControlledReply<R> {
 

@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -16,6 +17,9 @@ import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.ProposeRequest;
 import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +31,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/** The primary's client for the cluster metadata. It tries the metadata owners in turn, starting with the one that last responded. */
+/**
+ * The primary's client for the cluster metadata. It tries the metadata owners in turn, starting
+ * with the one that last responded.
+ */
 public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
 
     /** The timeout of a whole request. The caller re-evaluates the state afterwards. */
@@ -57,51 +63,79 @@ public final class GrpcGroupMetadata implements GroupMetadata, AutoCloseable {
 
     private static ByteString proposer() {
         UUID id = UUID.randomUUID();
-        return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip());
+        return ByteString.copyFrom(
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .flip());
     }
 
     @Override
-    public CompletableFuture<ShardGroupImage> submitAndRead(List<String> owners, ShardGroupId group, @Nullable Command command) {
+    public CompletableFuture<ShardGroupImage> submitAndRead(
+            List<String> owners, ShardGroupId group, @Nullable Command command) {
         var result = new CompletableFuture<ShardGroupImage>();
-        Thread.ofVirtual().name("ask-metadata").start(() -> {
-            try {
-                result.complete(requestBlocking(owners, group, command));
-            } catch (Throwable failed) {
-                result.completeExceptionally(failed);
-            }
-        });
+        Thread.ofVirtual()
+                .name("ask-metadata")
+                .start(
+                        () -> {
+                            try {
+                                result.complete(requestBlocking(owners, group, command));
+                            } catch (Throwable failed) {
+                                result.completeExceptionally(failed);
+                            }
+                        });
         return result;
     }
 
-    private ShardGroupImage requestBlocking(List<String> owners, ShardGroupId group, @Nullable Command command) throws InterruptedException {
+    private ShardGroupImage requestBlocking(
+            List<String> owners, ShardGroupId group, @Nullable Command command)
+            throws InterruptedException {
         if (owners.isEmpty()) throw new IllegalStateException("no metadata owner is known");
         Deadline deadline = Deadline.after(TIMEOUT);
         if (command != null) {
             // Every owner gets the same proposal id, so the command is applied at most once.
-            var request = ProposeRequest.newBuilder()
-                    .setProposerId(proposer)
-                    .setProposalId(proposals.incrementAndGet())
-                    .setEntry(OwnerEntry.newBuilder().setCommand(CommandWire.command(command)))
-                    .build();
-            callAnyOwner(owners, deadline, owner -> owner.propose(request)); // whether it is accepted or rejected, the result is read below
+            var request =
+                    ProposeRequest.newBuilder()
+                            .setProposerId(proposer)
+                            .setProposalId(proposals.incrementAndGet())
+                            .setEntry(
+                                    OwnerEntry.newBuilder()
+                                            .setCommand(CommandWire.command(command)))
+                            .build();
+            // Whether it is accepted or rejected, the result is read below.
+            callAnyOwner(owners, deadline, owner -> owner.propose(request));
         }
-        ReadImageReply reply = callAnyOwner(owners, deadline, owner -> owner.read(ReadImageRequest.getDefaultInstance()));
+        ReadImageReply reply =
+                callAnyOwner(
+                        owners,
+                        deadline,
+                        owner -> owner.read(ReadImageRequest.getDefaultInstance()));
         return ImageWire.image(reply.getImage()).group(group);
     }
 
     /** Returns the first successful response from any owner. */
-    private <T> T callAnyOwner(List<String> owners, Deadline deadline, Function<MetadataOwnerGrpc.MetadataOwnerBlockingStub, T> call) throws InterruptedException {
+    private <T> T callAnyOwner(
+            List<String> owners,
+            Deadline deadline,
+            Function<MetadataOwnerGrpc.MetadataOwnerBlockingStub, T> call)
+            throws InterruptedException {
         String lastError = "";
         while (true) {
             for (String owner : lastResponderFirst(owners)) {
-                ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(owner), connect);
+                ManagedChannel channel =
+                        channels.computeIfAbsent(NodeChannels.address(owner), connect);
                 try {
                     long timeoutNanos = deadline.atMost(ATTEMPT_TIMEOUT).remainingNanos();
-                    T response = call.apply(MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
+                    T response =
+                            call.apply(
+                                    MetadataOwnerGrpc.newBlockingStub(channel)
+                                            .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
                     lastResponder = owner;
                     return response;
                 } catch (StatusRuntimeException failed) {
-                    if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
+                    if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+                        channel.resetConnectBackoff();
+                    }
                     lastError = owner + ": " + failed.getStatus();
                 }
                 if (deadline.passed()) throw new IllegalStateException(lastError);

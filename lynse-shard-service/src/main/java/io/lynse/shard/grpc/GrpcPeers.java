@@ -11,11 +11,13 @@ import io.lynse.shard.replica.ReplicationPeers;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.ReplicationGrpc;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.ConnectException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Calls the {@code Replication} service of other members, with one channel per member. */
 public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
@@ -35,18 +37,23 @@ public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
     @Override
     public Connection open(Introduction introduction, MemberImage to, Listener events) {
         ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(to.uri()), connect);
-        // Reconnect without backoff, so that a restarted node is found immediately and a failure reflects the current state.
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.resetConnectBackoff();
+        // Reconnect without backoff, so that a restarted node is found immediately and a failure
+        // reflects the current state.
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
         var call = new Call(events);
         ReplicationGrpc.newStub(channel).tell(call);
         NodeId self = introduction.self().nodeId();
-        call.send(MemberMessage.newBuilder()
-                .setIntroduction(MemberMessage.Introduction.newBuilder()
-                        .setClusterId(introduction.clusterId())
-                        .setGroup(introduction.group().value())
-                        .setUri(introduction.self().uri())
-                        .setNodeId(self == null ? "" : self.value()))
-                .build());
+        call.send(
+                MemberMessage.newBuilder()
+                        .setIntroduction(
+                                MemberMessage.Introduction.newBuilder()
+                                        .setClusterId(introduction.clusterId())
+                                        .setGroup(introduction.group().value())
+                                        .setUri(introduction.self().uri())
+                                        .setNodeId(self == null ? "" : self.value()))
+                        .build());
         return call;
     }
 
@@ -55,7 +62,8 @@ public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
         channels.values().forEach(ManagedChannel::shutdownNow);
     }
 
-    private static final class Call implements Connection, ClientResponseObserver<MemberMessage, Heard> {
+    private static final class Call
+            implements Connection, ClientResponseObserver<MemberMessage, Heard> {
 
         private final Listener events;
         private volatile @Nullable ClientCallStreamObserver<MemberMessage> out;
@@ -111,13 +119,16 @@ public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
 
         /** Returns whether the host actively refused the connection, as opposed to a timeout. */
         private static boolean isConnectionRefused(Status status) {
-            return status.getCause() instanceof ConnectException cause && String.valueOf(cause.getMessage()).contains("Connection refused");
+            return status.getCause() instanceof ConnectException cause
+                    && String.valueOf(cause.getMessage()).contains("Connection refused");
         }
 
         private static String reason(Status status) {
             Throwable cause = status.getCause();
             if (cause != null && cause.getMessage() != null) return cause.getMessage();
-            return status.getDescription() == null ? status.getCode().name() : status.getDescription();
+            return status.getDescription() == null
+                    ? status.getCode().name()
+                    : status.getDescription();
         }
     }
 }

@@ -26,6 +26,9 @@ import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.ReplicationGrpc;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -35,18 +38,28 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** The node's gRPC listener for the data path, the cluster metadata, health checks and reflection. The data path is also served in-process, for the calls that {@link GrpcWebBridge} forwards from the HTTP port. An instance is started and stopped once. */
+/**
+ * The node's gRPC listener for the data path, the cluster metadata, health checks and reflection.
+ * The data path is also served in-process, for the calls that {@link GrpcWebBridge} forwards from
+ * the HTTP port. An instance is started and stopped once.
+ */
 public final class GrpcServer {
 
     private static final Duration KEEP_ALIVE_MIN = Duration.ofSeconds(5);
     private static final int CONTROL_THREADS = 4;
-    private static final Set<String> CONTROL_SERVICES = Set.of(MetadataOwnerGrpc.SERVICE_NAME, RaftExchangeGrpc.SERVICE_NAME, ReplicationGrpc.SERVICE_NAME);
+    private static final Set<String> CONTROL_SERVICES =
+            Set.of(
+                    MetadataOwnerGrpc.SERVICE_NAME,
+                    RaftExchangeGrpc.SERVICE_NAME,
+                    ReplicationGrpc.SERVICE_NAME);
 
-    private final ExecutorService callExecutor = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
+    private final ExecutorService callExecutor =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     private final HealthStatusManager health = new HealthStatusManager();
-    private final ExecutorService controlExecutor = Executors.newFixedThreadPool(CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
+    private final ExecutorService controlExecutor =
+            Executors.newFixedThreadPool(
+                    CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
     private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
     private final MemberDriver member;
     private final OwnerService owners;
@@ -56,42 +69,99 @@ public final class GrpcServer {
     private final Server local;
     private final ManagedChannel localChannel;
 
-    private GrpcServer(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory, GrpcSettings settings,
-            CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, String version, InetSocketAddress address) {
-        var shard = new ShardService(engine, membership, member, memoryFactory, settings.entryBytes(), version, staleEpochCounter, callExecutor);
+    private GrpcServer(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            Supplier<RequestMemory> memoryFactory,
+            GrpcSettings settings,
+            CatchUpSettings catchUp,
+            RateLimiter snapshotRate,
+            Credentials credentials,
+            String version,
+            InetSocketAddress address) {
+        var shard =
+                new ShardService(
+                        engine,
+                        membership,
+                        member,
+                        memoryFactory,
+                        settings.entryBytes(),
+                        version,
+                        staleEpochCounter,
+                        callExecutor);
         this.owners = new OwnerService(owner, () -> clusterId(membership), credentials.channels());
         this.member = member;
         this.replication = new ReplicationService(member);
-        this.snapshotLeases = new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
-        var files = new SnapshotService(
-                snapshotLeases, member::requirePrimary, snapshotRate, callExecutor);
+        this.snapshotLeases =
+                new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
+        var files =
+                new SnapshotService(
+                        snapshotLeases, member::requirePrimary, snapshotRate, callExecutor);
         var key = new ApiKeyInterceptor(credentials.keys());
-        this.server = NettyServerBuilder.forAddress(address, credentials.tls().server())
-                .executor(callExecutor)
-                .callExecutor(new ControlExecutorSupplier())
-                .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
-                // Coordinators and other nodes send keepalive pings on idle connections.
-                .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .addService(ServerInterceptors.interceptForward(shard, key, new Deadlines(), staleEpochCounter))
-                .addService(ServerInterceptors.interceptForward(files, key, new Deadlines()))
-                .addService(ServerInterceptors.interceptForward(replication, key))
-                .addService(ServerInterceptors.interceptForward(owners, key, new Deadlines()))
-                .addService(ServerInterceptors.interceptForward(owner.inbound(), key, new Deadlines()))
-                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), key))
-                .addService(health.getHealthService())
-                .build();
+        this.server =
+                NettyServerBuilder.forAddress(address, credentials.tls().server())
+                        .executor(callExecutor)
+                        .callExecutor(new ControlExecutorSupplier())
+                        .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
+                        // Coordinators and other nodes send keepalive pings on idle connections.
+                        .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
+                        .permitKeepAliveWithoutCalls(true)
+                        .addService(
+                                ServerInterceptors.interceptForward(
+                                        shard, key, new Deadlines(), staleEpochCounter))
+                        .addService(
+                                ServerInterceptors.interceptForward(files, key, new Deadlines()))
+                        .addService(ServerInterceptors.interceptForward(replication, key))
+                        .addService(
+                                ServerInterceptors.interceptForward(owners, key, new Deadlines()))
+                        .addService(
+                                ServerInterceptors.interceptForward(
+                                        owner.inbound(), key, new Deadlines()))
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        ProtoReflectionServiceV1.newInstance(), key))
+                        .addService(health.getHealthService())
+                        .build();
         String name = InProcessServerBuilder.generateName();
         // The HTTP layer has already checked the API key.
-        this.local = InProcessServerBuilder.forName(name).executor(callExecutor).addService(ServerInterceptors.interceptForward(shard, new Deadlines(), staleEpochCounter)).build();
+        this.local =
+                InProcessServerBuilder.forName(name)
+                        .executor(callExecutor)
+                        .addService(
+                                ServerInterceptors.interceptForward(
+                                        shard, new Deadlines(), staleEpochCounter))
+                        .build();
         this.localChannel = InProcessChannelBuilder.forName(name).executor(callExecutor).build();
     }
 
     /** Starts a server whose snapshot rate limit is not shared with other replicas. */
-    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory,
-            GrpcSettings settings, CatchUpSettings catchUp, Credentials credentials, String version, InetSocketAddress address) throws IOException {
+    public static GrpcServer start(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            Supplier<RequestMemory> memoryFactory,
+            GrpcSettings settings,
+            CatchUpSettings catchUp,
+            Credentials credentials,
+            String version,
+            InetSocketAddress address)
+            throws IOException {
         var snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
-        return start(engine, membership, member, owner, memoryFactory, settings, catchUp, snapshotRate, credentials, version, address);
+        return start(
+                engine,
+                membership,
+                member,
+                owner,
+                memoryFactory,
+                settings,
+                catchUp,
+                snapshotRate,
+                credentials,
+                version,
+                address);
     }
 
     /**
@@ -100,9 +170,32 @@ public final class GrpcServer {
      * @param memoryFactory creates the request memory of each call
      * @throws IOException if the port is in use
      */
-    public static GrpcServer start(Engine engine, NodeMembership membership, MemberDriver member, MetadataOwner owner, Supplier<RequestMemory> memoryFactory,
-            GrpcSettings settings, CatchUpSettings catchUp, RateLimiter snapshotRate, Credentials credentials, String version, InetSocketAddress address) throws IOException {
-        var started = new GrpcServer(engine, membership, member, owner, memoryFactory, settings, catchUp, snapshotRate, credentials, version, address);
+    public static GrpcServer start(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            Supplier<RequestMemory> memoryFactory,
+            GrpcSettings settings,
+            CatchUpSettings catchUp,
+            RateLimiter snapshotRate,
+            Credentials credentials,
+            String version,
+            InetSocketAddress address)
+            throws IOException {
+        var started =
+                new GrpcServer(
+                        engine,
+                        membership,
+                        member,
+                        owner,
+                        memoryFactory,
+                        settings,
+                        catchUp,
+                        snapshotRate,
+                        credentials,
+                        version,
+                        address);
         if (settings.enabled()) started.server.start();
         started.local.start();
         started.health.setStatus("", ServingStatus.SERVING);
@@ -134,7 +227,8 @@ public final class GrpcServer {
         health.enterTerminalState();
         owners.endWatches();
         server.shutdown();
-        if (!member.hasInSyncReplicas()) replication.endCalls(); // a primary keeps them open, because replicas acknowledge in-flight writes over them
+        // A primary keeps them open, because replicas acknowledge in-flight writes over them.
+        if (!member.hasInSyncReplicas()) replication.endCalls();
         local.shutdown();
         try {
             if (!server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -153,7 +247,10 @@ public final class GrpcServer {
         snapshotLeases.close();
     }
 
-    /** Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls. */
+    /**
+     * Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are
+     * not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
+     */
     private final class ControlExecutorSupplier implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {

@@ -24,6 +24,7 @@ import io.lynse.wire.v1.HeldFile;
 import io.lynse.wire.v1.HeldFiles;
 import io.lynse.wire.v1.HoldRequest;
 import io.lynse.wire.v1.WantedBytes;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,11 +35,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Fetches snapshots from other members through the {@code CheckpointFiles} service, with one channel per member. */
+/**
+ * Fetches snapshots from other members through the {@code CheckpointFiles} service, with one
+ * channel per member.
+ */
 public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoCloseable {
 
-    private static final Duration HOLD_DEADLINE = Duration.ofMinutes(2); // the source must flush its memtables first
-    private static final Duration FETCH_DEADLINE = Duration.ofSeconds(30); // data received before the deadline is kept
+    // The source must flush its memtables first.
+    private static final Duration HOLD_DEADLINE = Duration.ofMinutes(2);
+    // Data received before the deadline is kept.
+    private static final Duration FETCH_DEADLINE = Duration.ofSeconds(30);
     private static final Duration SHORT_DEADLINE = Duration.ofSeconds(5);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -63,7 +69,12 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
      * @param fence the epoch in which that member is the primary
      */
     public RemoteSnapshotSource at(String address, Fence fence) {
-        return new GrpcSource(() -> CheckpointFilesGrpc.newBlockingStub(channels.computeIfAbsent(address, connect)), fence, self);
+        return new GrpcSource(
+                () ->
+                        CheckpointFilesGrpc.newBlockingStub(
+                                channels.computeIfAbsent(address, connect)),
+                fence,
+                self);
     }
 
     @Override
@@ -76,16 +87,22 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
         channels.values().forEach(ManagedChannel::shutdownNow);
     }
 
-    private record GrpcSource(Supplier<CheckpointFilesBlockingStub> stub, Fence fence, NodeId self) implements RemoteSnapshotSource {
+    private record GrpcSource(Supplier<CheckpointFilesBlockingStub> stub, Fence fence, NodeId self)
+            implements RemoteSnapshotSource {
 
         @Override
         public Lease acquireLease(boolean forceNew) {
-            var request = HoldRequest.newBuilder()
-                    .setFence(io.lynse.wire.v1.Fence.newBuilder().setGroup(fence.group().value()).setPrimaryEpoch(fence.epoch().value()))
-                    .setNodeId(self.value())
-                    .setAnew(forceNew)
-                    .build();
-            return translateErrors(() -> readManifest(stubWithDeadline(HOLD_DEADLINE).hold(request)));
+            var request =
+                    HoldRequest.newBuilder()
+                            .setFence(
+                                    io.lynse.wire.v1.Fence.newBuilder()
+                                            .setGroup(fence.group().value())
+                                            .setPrimaryEpoch(fence.epoch().value()))
+                            .setNodeId(self.value())
+                            .setAnew(forceNew)
+                            .build();
+            return translateErrors(
+                    () -> readManifest(stubWithDeadline(HOLD_DEADLINE).hold(request)));
         }
 
         private static Lease readManifest(Iterator<HeldFiles> parts) {
@@ -99,51 +116,87 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
                 lsn = part.getLsn();
                 count = part.getFileCount();
                 for (HeldFile file : part.getFilesList()) {
-                    files.add(new CheckpointFile(file.getPath(), file.getBytes(), file.getSummedBytes(), file.getCrc32()));
+                    files.add(
+                            new CheckpointFile(
+                                    file.getPath(),
+                                    file.getBytes(),
+                                    file.getSummedBytes(),
+                                    file.getCrc32()));
                 }
             }
-            if (files.size() != count) throw new IllegalArgumentException("the snapshot manifest lists " + files.size() + " of " + count + " files");
+            if (files.size() != count) {
+                throw new IllegalArgumentException(
+                        "the snapshot manifest lists " + files.size() + " of " + count + " files");
+            }
             return new Lease(id, new CheckpointManifest(new Lsn(lsn), files));
         }
 
         @Override
         public void fetch(String id, List<MissingRange> ranges, ChunkConsumer consumer) {
             var request = FetchRequest.newBuilder().setCheckpointId(id);
-            for (MissingRange range : ranges) request.addWanted(WantedBytes.newBuilder().setFile(range.file()).setOffset(range.from()).setBytes(range.bytes()));
+            for (MissingRange range : ranges) {
+                request.addWanted(
+                        WantedBytes.newBuilder()
+                                .setFile(range.file())
+                                .setOffset(range.from())
+                                .setBytes(range.bytes()));
+            }
             var context = Context.current().withCancellation();
             Context before = context.attach();
             try {
-                translateErrors(() -> receiveChunks(stubWithDeadline(FETCH_DEADLINE).fetch(request.build()), consumer));
+                translateErrors(
+                        () ->
+                                receiveChunks(
+                                        stubWithDeadline(FETCH_DEADLINE).fetch(request.build()),
+                                        consumer));
             } finally {
                 context.detach(before);
                 context.cancel(null); // ends the stream if the consumer stopped early
             }
         }
 
-        /** Passes the received chunks to the consumer, and returns whether all arrived before the deadline. */
+        /**
+         * Passes the received chunks to the consumer, and returns whether all arrived before the
+         * deadline.
+         */
         private static boolean receiveChunks(Iterator<FilePiece> chunks, ChunkConsumer consumer) {
             boolean receivedAny = false;
             try {
                 while (chunks.hasNext()) {
                     FilePiece chunk = chunks.next();
-                    consumer.accept(chunk.getFile(), chunk.getOffset(), chunk.getData().asReadOnlyByteBuffer());
+                    consumer.accept(
+                            chunk.getFile(),
+                            chunk.getOffset(),
+                            chunk.getData().asReadOnlyByteBuffer());
                     receivedAny = true;
                 }
                 return true;
             } catch (StatusRuntimeException failure) {
-                if (receivedAny && failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) return false; // the source is slow or serves many receivers
+                // The source is slow or serves many receivers.
+                if (receivedAny && failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                    return false;
+                }
                 throw failure;
             }
         }
 
         @Override
         public void renewLease(String id) {
-            translateErrors(() -> stubWithDeadline(SHORT_DEADLINE).keep(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
+            translateErrors(
+                    () ->
+                            stubWithDeadline(SHORT_DEADLINE)
+                                    .keep(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
         }
 
         @Override
         public void releaseLease(String id) {
-            translateErrors(() -> stubWithDeadline(SHORT_DEADLINE).release(HeldCheckpoint.newBuilder().setCheckpointId(id).build()));
+            translateErrors(
+                    () ->
+                            stubWithDeadline(SHORT_DEADLINE)
+                                    .release(
+                                            HeldCheckpoint.newBuilder()
+                                                    .setCheckpointId(id)
+                                                    .build()));
         }
 
         private CheckpointFilesBlockingStub stubWithDeadline(Duration deadline) {
@@ -154,8 +207,17 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
             try {
                 return call.get();
             } catch (StatusRuntimeException failed) {
-                String reason = failed.getStatus().getDescription() == null ? failed.getStatus().getCode().name() : failed.getStatus().getDescription();
-                throw new LynseException(GrpcErrors.fromGrpc(failed).orElse(new LynseError.Unavailable("the snapshot source is not responding: " + reason, RETRY_AFTER)), failed);
+                String reason =
+                        failed.getStatus().getDescription() == null
+                                ? failed.getStatus().getCode().name()
+                                : failed.getStatus().getDescription();
+                throw new LynseException(
+                        GrpcErrors.fromGrpc(failed)
+                                .orElse(
+                                        new LynseError.Unavailable(
+                                                "the snapshot source is not responding: " + reason,
+                                                RETRY_AFTER)),
+                        failed);
             }
         }
     }

@@ -14,9 +14,13 @@ import io.lynse.http.error.HttpErrors;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
 import io.lynse.wire.v1.ShardGrpc;
+
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,17 +31,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the {@code Shard} service over HTTP/1.1, for coordinators that cannot reach this node's gRPC port ({@link GrpcWeb}). It is only a transport: calls reach the same service with the same messages, fences, write ids and deadlines, and get the same responses. A failed call also gets an HTTP status, for logs and metrics.
+ * Serves the {@code Shard} service over HTTP/1.1, for coordinators that cannot reach this node's
+ * gRPC port ({@link GrpcWeb}). It is only a transport: calls reach the same service with the same
+ * messages, fences, write ids and deadlines, and get the same responses. A failed call also gets an
+ * HTTP status, for logs and metrics.
  *
- * <p>No other service is available here. Replication and Raft need bidirectional streams, which HTTP/1.1 does not support.
+ * <p>No other service is available here. Replication and Raft need bidirectional streams, which
+ * HTTP/1.1 does not support.
  */
 public final class GrpcWebBridge extends HttpServlet {
 
-    private static final Map<String, MethodDescriptor<?, ?>> METHODS = ShardGrpc.getServiceDescriptor().getMethods().stream()
-            .collect(Collectors.toUnmodifiableMap(method -> "/" + method.getFullMethodName(), Function.identity()));
+    private static final Map<String, MethodDescriptor<?, ?>> METHODS =
+            ShardGrpc.getServiceDescriptor().getMethods().stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    method -> "/" + method.getFullMethodName(),
+                                    Function.identity()));
 
     private final transient Supplier<@Nullable GrpcServer> node;
 
@@ -51,7 +62,8 @@ public final class GrpcWebBridge extends HttpServlet {
     }
 
     @Override
-    protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    protected void service(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
         MethodDescriptor<?, ?> method = METHODS.get(String.valueOf(request.getPathInfo()));
         if (method == null || !request.getMethod().equals("POST")) {
             HttpErrors.notFound(response);
@@ -64,7 +76,9 @@ public final class GrpcWebBridge extends HttpServlet {
         }
     }
 
-    private <Q, A> void serve(MethodDescriptor<Q, A> method, HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private <Q, A> void serve(
+            MethodDescriptor<Q, A> method, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
         response.setContentType(GrpcWeb.CONTENT_TYPE);
         InputStream in = request.getInputStream();
         try {
@@ -83,18 +97,31 @@ public final class GrpcWebBridge extends HttpServlet {
             writeError(in, response, grpcError.getStatus(), grpcError);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            writeError(in, response, Status.UNAVAILABLE.withDescription("the node is stopping"), interrupted);
+            writeError(
+                    in,
+                    response,
+                    Status.UNAVAILABLE.withDescription("the node is stopping"),
+                    interrupted);
         }
     }
 
-    private <Q, A> BlockingClientCall<Q, A> startCall(MethodDescriptor<Q, A> method, HttpServletRequest request) {
-        if (!GrpcWeb.CONTENT_TYPE.equals(request.getContentType())) throw invalid("content-type", "must be " + GrpcWeb.CONTENT_TYPE);
+    private <Q, A> BlockingClientCall<Q, A> startCall(
+            MethodDescriptor<Q, A> method, HttpServletRequest request) {
+        if (!GrpcWeb.CONTENT_TYPE.equals(request.getContentType())) {
+            throw invalid("content-type", "must be " + GrpcWeb.CONTENT_TYPE);
+        }
         Duration timeout = timeout(request.getHeader(GrpcWeb.TIMEOUT));
         GrpcServer serving = node.get();
-        if (serving == null) throw new LynseException(new LynseError.Unavailable("the node is starting", Duration.ofMillis(200)));
-        // Treat every method as streaming. A unary call gets no readiness notification, so a blocking write would wait forever.
+        if (serving == null) {
+            throw new LynseException(
+                    new LynseError.Unavailable("the node is starting", Duration.ofMillis(200)));
+        }
+        // Treat every method as streaming. A unary call gets no readiness notification, so a
+        // blocking write would wait forever.
         return ClientCalls.blockingBidiStreamingCall(
-                serving.local(), method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(), CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+                serving.local(),
+                method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(),
+                CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     private static Duration timeout(@Nullable String header) {
@@ -107,14 +134,20 @@ public final class GrpcWebBridge extends HttpServlet {
     }
 
     /** Forwards the request messages with flow control, and stops if the call has ended. */
-    private static <Q, A> void forwardRequest(MethodDescriptor<Q, A> method, InputStream in, BlockingClientCall<Q, A> call) throws InterruptedException, StatusException {
+    private static <Q, A> void forwardRequest(
+            MethodDescriptor<Q, A> method, InputStream in, BlockingClientCall<Q, A> call)
+            throws InterruptedException, StatusException {
         int sent = 0;
         for (Frame next = next(in); next != null; next = next(in)) {
             if (next.trailers()) throw invalid("body", "a request must not have trailers");
-            if (++sent > 1 && method.getType().clientSendsOneMessage()) throw invalid("body", "this method accepts only one message");
+            if (++sent > 1 && method.getType().clientSendsOneMessage()) {
+                throw invalid("body", "this method accepts only one message");
+            }
             if (!call.write(message(method, next))) return;
         }
-        if (sent == 0 && method.getType().clientSendsOneMessage()) throw invalid("body", "the message is missing");
+        if (sent == 0 && method.getType().clientSendsOneMessage()) {
+            throw invalid("body", "the message is missing");
+        }
         call.halfClose();
     }
 
@@ -134,7 +167,8 @@ public final class GrpcWebBridge extends HttpServlet {
         }
     }
 
-    private static <Q, A> void forwardResponse(MethodDescriptor<Q, A> method, BlockingClientCall<Q, A> call, OutputStream out)
+    private static <Q, A> void forwardResponse(
+            MethodDescriptor<Q, A> method, BlockingClientCall<Q, A> call, OutputStream out)
             throws IOException, InterruptedException, StatusException {
         while (call.hasNext()) {
             try (InputStream bytes = method.streamResponse(call.read())) {
@@ -144,12 +178,18 @@ public final class GrpcWebBridge extends HttpServlet {
         Frame.end(Status.OK, null).write(out);
     }
 
-    private static void writeError(InputStream in, HttpServletResponse response, Status status, Exception failure) throws IOException {
-        // Drain the request first. A client that is still sending reads no response, and treats a closed connection as an unknown outcome.
+    private static void writeError(
+            InputStream in, HttpServletResponse response, Status status, Exception failure)
+            throws IOException {
+        // Drain the request first. A client that is still sending reads no response, and treats a
+        // closed connection as an unknown outcome.
         in.transferTo(OutputStream.nullOutputStream());
         if (!response.isCommitted()) {
             response.resetBuffer();
-            response.setStatus(GrpcErrors.fromGrpc(failure).map(HttpErrors::status).orElseGet(() -> httpStatus(status)));
+            response.setStatus(
+                    GrpcErrors.fromGrpc(failure)
+                            .map(HttpErrors::status)
+                            .orElseGet(() -> httpStatus(status)));
         }
         Frame.end(status, Status.trailersFromThrowable(failure)).write(response.getOutputStream());
     }

@@ -27,6 +27,9 @@ import io.lynse.wire.v1.ReadImageReply;
 import io.lynse.wire.v1.ReadImageRequest;
 import io.lynse.wire.v1.WatchEvent;
 import io.lynse.wire.v1.WatchRequest;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -38,12 +41,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** The {@code MetadataOwner} service. A node that is not the Raft leader forwards proposals and reconfigurations to the leader, at most once. */
+/**
+ * The {@code MetadataOwner} service. A node that is not the Raft leader forwards proposals and
+ * reconfigurations to the leader, at most once.
+ */
 final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase implements AutoCloseable {
 
-    /** The interval of empty watch events, which also bounds the time to detect a disconnected watcher. */
+    /**
+     * The interval of empty watch events, which also bounds the time to detect a disconnected
+     * watcher.
+     */
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
     private final MetadataOwner owner;
@@ -58,7 +66,10 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
      * @param memberOf supplies the id of the cluster that this node belongs to, or null
      * @param connect opens an authenticated channel to {@code host:port}
      */
-    OwnerService(MetadataOwner owner, Supplier<@Nullable String> memberOf, Function<String, ManagedChannel> connect) {
+    OwnerService(
+            MetadataOwner owner,
+            Supplier<@Nullable String> memberOf,
+            Function<String, ManagedChannel> connect) {
         this.owner = owner;
         this.memberOf = memberOf;
         this.connect = connect;
@@ -66,47 +77,85 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
     @Override
     public void describe(DescribeOwnerRequest request, StreamObserver<OwnerReport> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            String cluster = memberOf.get();
-            return owner.describe().toBuilder().setMemberOf(cluster == null ? "" : cluster).build();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    String cluster = memberOf.get();
+                    return owner.describe().toBuilder()
+                            .setMemberOf(cluster == null ? "" : cluster)
+                            .build();
+                });
     }
 
-    /** Runs on its own thread, because it attempts a connection and must not block one of the few control threads. */
+    /**
+     * Runs on its own thread, because it attempts a connection and must not block one of the few
+     * control threads.
+     */
     @Override
     public void missesLeader(MissesLeaderRequest request, StreamObserver<MissesLeaderReply> reply) {
         var call = Replies.toleratingCancel(reply);
-        Thread.ofVirtual().name("metadata-leader-missed").start(() -> Replies.respond(call, () -> owner.missesLeader(request)));
+        Thread.ofVirtual()
+                .name("metadata-leader-missed")
+                .start(() -> Replies.respond(call, () -> owner.missesLeader(request)));
     }
 
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeReply> reply) {
         var call = Replies.toleratingCancel(reply);
         Context context = Context.current(); // propagates the deadline
-        respondAsync(call, () -> {
-            if (request.getProposerId().size() != 16) throw new LynseException(LynseError.invalid("proposer_id", "must have 16 bytes"));
-            return owner.propose(request.getProposerId().toByteArray(), request.getProposalId(), request.getEntry());
-        }, proposed -> {
-            switch (proposed) {
-                case ProposalResult.Committed(ProposeReply decided) -> complete(call, decided);
-                case ProposalResult.NotLeader(Owner leader) -> {
-                    if (request.getPassedOn()) throw electionInProgress();
-                    context.run(() -> MetadataOwnerGrpc.newStub(channelTo(leader)).propose(request.toBuilder().setPassedOn(true).build(), relayTo(call, leader)));
-                }
-            }
-        });
+        respondAsync(
+                call,
+                () -> {
+                    if (request.getProposerId().size() != 16) {
+                        throw new LynseException(
+                                LynseError.invalid("proposer_id", "must have 16 bytes"));
+                    }
+                    return owner.propose(
+                            request.getProposerId().toByteArray(),
+                            request.getProposalId(),
+                            request.getEntry());
+                },
+                proposed -> {
+                    switch (proposed) {
+                        case ProposalResult.Committed(ProposeReply decided) ->
+                                complete(call, decided);
+                        case ProposalResult.NotLeader(Owner leader) -> {
+                            if (request.getPassedOn()) throw electionInProgress();
+                            context.run(
+                                    () ->
+                                            MetadataOwnerGrpc.newStub(channelTo(leader))
+                                                    .propose(
+                                                            request.toBuilder()
+                                                                    .setPassedOn(true)
+                                                                    .build(),
+                                                            relayTo(call, leader)));
+                        }
+                    }
+                });
     }
 
     @Override
     public void read(ReadImageRequest request, StreamObserver<ReadImageReply> reply) {
         var call = Replies.toleratingCancel(reply);
-        respondAsync(call, () -> request.getStale() ? CompletableFuture.completedFuture(owner.readLocal()) : owner.read(), image -> complete(call, image));
+        respondAsync(
+                call,
+                () ->
+                        request.getStale()
+                                ? CompletableFuture.completedFuture(owner.readLocal())
+                                : owner.read(),
+                image -> complete(call, image));
     }
 
     @Override
     public void join(JoinOwnersRequest request, StreamObserver<OwnerReport> reply) {
         var call = Replies.toleratingCancel(reply);
-        Replies.respond(call, () -> owner.join(Replies.decode("group_id", () -> UUID.fromString(request.getGroupId())), request.getOwnersList()));
+        Replies.respond(
+                call,
+                () ->
+                        owner.join(
+                                Replies.decode(
+                                        "group_id", () -> UUID.fromString(request.getGroupId())),
+                                request.getOwnersList()));
     }
 
     @Override
@@ -114,44 +163,66 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         var call = Replies.toleratingCancel(reply);
         Context context = Context.current();
         LeaseEpoch lease = request.hasUnderLease() ? new LeaseEpoch(request.getUnderLease()) : null;
-        respondAsync(call, () -> owner.changeOwners(request.getExpectedList(), request.getOwnersList(), lease), changed -> {
-            Owner leader = changed.leader();
-            if (leader == null) {
-                complete(call, changed.report());
-                return;
-            }
-            if (request.getPassedOn() && !changed.handedOver()) throw electionInProgress();
-            var forwarded = request.toBuilder().setPassedOn(true);
-            if (changed.handedOver()) forwarded.clearExpected().addAllExpected(changed.report().getOwnersList()); // the expected owners, or a later step of the same change
-            context.run(() -> MetadataOwnerGrpc.newStub(channelTo(leader)).changeOwners(forwarded.build(), relayTo(call, leader)));
-        });
+        respondAsync(
+                call,
+                () -> owner.changeOwners(request.getExpectedList(), request.getOwnersList(), lease),
+                changed -> {
+                    Owner leader = changed.leader();
+                    if (leader == null) {
+                        complete(call, changed.report());
+                        return;
+                    }
+                    if (request.getPassedOn() && !changed.handedOver()) throw electionInProgress();
+                    var forwarded = request.toBuilder().setPassedOn(true);
+                    // The expected owners, or a later step of the same change.
+                    if (changed.handedOver()) {
+                        forwarded.clearExpected().addAllExpected(changed.report().getOwnersList());
+                    }
+                    context.run(
+                            () ->
+                                    MetadataOwnerGrpc.newStub(channelTo(leader))
+                                            .changeOwners(
+                                                    forwarded.build(), relayTo(call, leader)));
+                });
     }
 
-    /** Runs on its own thread, so that gRPC can deliver cancellation and readiness events in the meantime. */
+    /**
+     * Runs on its own thread, so that gRPC can deliver cancellation and readiness events in the
+     * meantime.
+     */
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchEvent> reply) {
         var call = Replies.toleratingCancel(reply);
         var ready = new Semaphore(0);
         call.setOnReadyHandler(ready::release);
-        Thread.ofVirtual().name("metadata-watch").start(() -> {
-            try {
-                streamEvents(request, call, ready);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException failure) {
-                if (!call.isCancelled()) call.onError(Replies.status(failure));
-            }
-        });
+        Thread.ofVirtual()
+                .name("metadata-watch")
+                .start(
+                        () -> {
+                            try {
+                                streamEvents(request, call, ready);
+                            } catch (InterruptedException interrupted) {
+                                Thread.currentThread().interrupt();
+                            } catch (RuntimeException failure) {
+                                if (!call.isCancelled()) call.onError(Replies.status(failure));
+                            }
+                        });
     }
 
-    private void streamEvents(WatchRequest request, ServerCallStreamObserver<WatchEvent> call, Semaphore ready) throws InterruptedException {
+    private void streamEvents(
+            WatchRequest request, ServerCallStreamObserver<WatchEvent> call, Semaphore ready)
+            throws InterruptedException {
         long position = request.getAfter();
         while (!call.isCancelled()) {
-            if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
+            if (stopping) {
+                throw new LynseException(
+                        new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
+            }
             owner.requireLeader();
             requireSameCluster(request.getClusterId());
             if (!call.isReady()) {
-                // Do not buffer events for a slow watcher. It receives the accumulated changes later.
+                // Do not buffer events for a slow watcher. It receives the accumulated changes
+                // later.
                 ready.tryAcquire(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
                 continue;
             }
@@ -163,27 +234,43 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
     private void requireSameCluster(String expectedClusterId) {
         var image = owner.history().current().image();
-        if (image == null || expectedClusterId.isEmpty() || expectedClusterId.equals(image.clusterId())) return;
-        throw new LynseException(new LynseError.Conflict("this node stores the metadata of cluster " + image.clusterId() + ", not of cluster " + expectedClusterId));
+        if (image == null
+                || expectedClusterId.isEmpty()
+                || expectedClusterId.equals(image.clusterId())) {
+            return;
+        }
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "this node stores the metadata of cluster "
+                                + image.clusterId()
+                                + ", not of cluster "
+                                + expectedClusterId));
     }
 
     private static WatchEvent event(ImageHistory.Update update) {
         var out = WatchEvent.newBuilder().setPosition(update.position());
         return switch (update) {
-            case ImageHistory.Update.FullImage(_, var image) -> out.setImage(ImageWire.image(image)).build();
-            case ImageHistory.Update.Changes(_, var records) -> out.setChanges(ChangeWire.changes(records)).build();
+            case ImageHistory.Update.FullImage(_, var image) ->
+                    out.setImage(ImageWire.image(image)).build();
+            case ImageHistory.Update.Changes(_, var records) ->
+                    out.setChanges(ChangeWire.changes(records)).build();
         };
     }
 
     private static LynseException electionInProgress() {
-        return new LynseException(new LynseError.Unavailable("the metadata owners are electing a leader", Duration.ofMillis(200)));
+        return new LynseException(
+                new LynseError.Unavailable(
+                        "the metadata owners are electing a leader", Duration.ofMillis(200)));
     }
 
     private ManagedChannel channelTo(Owner leader) {
         return leaderChannels.computeIfAbsent(leader.getAddress(), connect);
     }
 
-    /** Relays the leader's response to this call. If the leader is unreachable, the next call reconnects without backoff. */
+    /**
+     * Relays the leader's response to this call. If the leader is unreachable, the next call
+     * reconnects without backoff.
+     */
     private <R> StreamObserver<R> relayTo(ServerCallStreamObserver<R> call, Owner leader) {
         return new StreamObserver<>() {
             @Override
@@ -193,7 +280,9 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
 
             @Override
             public void onError(Throwable failure) {
-                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) channelTo(leader).resetConnectBackoff();
+                if (Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE) {
+                    channelTo(leader).resetConnectBackoff();
+                }
                 call.onError(failure);
             }
 
@@ -209,19 +298,26 @@ final class OwnerService extends MetadataOwnerGrpc.MetadataOwnerImplBase impleme
         call.onCompleted();
     }
 
-    private static <T> void respondAsync(StreamObserver<?> call, Supplier<CompletableFuture<T>> work, Consumer<T> onSuccess) {
+    private static <T> void respondAsync(
+            StreamObserver<?> call, Supplier<CompletableFuture<T>> work, Consumer<T> onSuccess) {
         try {
-            work.get().thenAccept(onSuccess).exceptionally(failure -> {
-                call.onError(Replies.status(unwrap(failure)));
-                return null;
-            });
+            work.get()
+                    .thenAccept(onSuccess)
+                    .exceptionally(
+                            failure -> {
+                                call.onError(Replies.status(unwrap(failure)));
+                                return null;
+                            });
         } catch (RuntimeException failure) {
             call.onError(Replies.status(failure));
         }
     }
 
     private static RuntimeException unwrap(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 

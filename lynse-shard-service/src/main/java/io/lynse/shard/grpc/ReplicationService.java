@@ -11,12 +11,17 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.ReplicationGrpc;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
-/** Receives replication messages from the other members of the group. Flow control lets a sender run only a few messages ahead of processing. */
+/**
+ * Receives replication messages from the other members of the group. Flow control lets a sender run
+ * only a few messages ahead of processing.
+ */
 final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
 
     private static final int PREFETCH_MESSAGES = 16;
@@ -40,17 +45,24 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
         return incoming;
     }
 
-    /** Ends all streams, which would otherwise stay open as long as both members run. A peer that reconnects is refused, and so learns immediately that this node is down. */
+    /**
+     * Ends all streams, which would otherwise stay open as long as both members run. A peer that
+     * reconnects is refused, and so learns immediately that this node is down.
+     */
     void endCalls() {
         stopping = true;
         openStreams.forEach(incoming -> incoming.reject(stoppingError()));
     }
 
     private static LynseException stoppingError() {
-        return new LynseException(new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
+        return new LynseException(
+                new LynseError.Unavailable("the node is stopping", Duration.ofSeconds(1)));
     }
 
-    /** One inbound stream. gRPC delivers its events serially, but shutdown arrives on another thread. */
+    /**
+     * One inbound stream. gRPC delivers its events serially, but shutdown arrives on another
+     * thread.
+     */
     private final class InboundStream implements StreamObserver<MemberMessage> {
 
         private final ServerCallStreamObserver<Heard> call;
@@ -70,10 +82,12 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
                     from = readIntroduction(message);
                     call.request(PREFETCH_MESSAGES);
                 } else {
-                    Replies.decode("message", () -> {
-                        member.onMessage(sender, message, () -> call.request(1));
-                        return true;
-                    });
+                    Replies.decode(
+                            "message",
+                            () -> {
+                                member.onMessage(sender, message, () -> call.request(1));
+                                return true;
+                            });
                 }
             } catch (RuntimeException failure) {
                 reject(failure);
@@ -94,17 +108,30 @@ final class ReplicationService extends ReplicationGrpc.ReplicationImplBase {
         }
 
         private MemberImage readIntroduction(MemberMessage message) {
-            if (!message.hasIntroduction()) throw new LynseException(LynseError.invalid("introduction", "the first message of a stream must be an introduction"));
+            if (!message.hasIntroduction()) {
+                throw new LynseException(
+                        LynseError.invalid(
+                                "introduction",
+                                "the first message of a stream must be an introduction"));
+            }
             var introduction = message.getIntroduction();
-            return Replies.decode("introduction", () -> {
-                var group = new ShardGroupId(introduction.getGroup());
-                if (!member.belongsTo(introduction.getClusterId(), group)) {
-                    // The node may become a member soon, once its coordinator probes it.
-                    throw new LynseException(new LynseError.Unavailable(
-                            "this node is not a member of shard group " + group + " of cluster " + introduction.getClusterId(), Duration.ofSeconds(1)));
-                }
-                return new MemberImage(introduction.getUri(), new NodeId(introduction.getNodeId()));
-            });
+            return Replies.decode(
+                    "introduction",
+                    () -> {
+                        var group = new ShardGroupId(introduction.getGroup());
+                        if (!member.belongsTo(introduction.getClusterId(), group)) {
+                            // The node may become a member soon, once its coordinator probes it.
+                            throw new LynseException(
+                                    new LynseError.Unavailable(
+                                            "this node is not a member of shard group "
+                                                    + group
+                                                    + " of cluster "
+                                                    + introduction.getClusterId(),
+                                            Duration.ofSeconds(1)));
+                        }
+                        return new MemberImage(
+                                introduction.getUri(), new NodeId(introduction.getNodeId()));
+                    });
         }
 
         @Override

@@ -6,11 +6,16 @@ import io.grpc.stub.StreamObserver;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import java.util.function.Supplier;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Completes a call with its response, with a caller-visible error, or with an internal error that is logged once. */
+import java.util.function.Supplier;
+
+/**
+ * Completes a call with its response, with a caller-visible error, or with an internal error that
+ * is logged once.
+ */
 final class Replies {
 
     private static final Logger log = LoggerFactory.getLogger(Replies.class);
@@ -30,7 +35,10 @@ final class Replies {
         reply.onCompleted();
     }
 
-    /** Ignores cancellation by the caller. Without a cancel handler, responding to a cancelled call would throw. */
+    /**
+     * Ignores cancellation by the caller. Without a cancel handler, responding to a cancelled call
+     * would throw.
+     */
     static <R> ServerCallStreamObserver<R> toleratingCancel(StreamObserver<R> reply) {
         var call = (ServerCallStreamObserver<R>) reply;
         call.setOnCancelHandler(() -> {});
@@ -40,7 +48,8 @@ final class Replies {
     static StatusRuntimeException status(RuntimeException failure) {
         if (failure instanceof LynseException known) return GrpcErrors.toGrpc(known.error());
         log.atError().setCause(failure).log("gRPC call failed with an unexpected error");
-        return GrpcErrors.toGrpc(new LynseError.Internal("internal error, see the log of the node"));
+        return GrpcErrors.toGrpc(
+                new LynseError.Internal("internal error, see the log of the node"));
     }
 
     /**
@@ -52,7 +61,8 @@ final class Replies {
         try {
             return decoder.get();
         } catch (IllegalArgumentException malformed) {
-            throw new LynseException(LynseError.invalid(field, String.valueOf(malformed.getMessage())), malformed);
+            throw new LynseException(
+                    LynseError.invalid(field, String.valueOf(malformed.getMessage())), malformed);
         }
     }
 }

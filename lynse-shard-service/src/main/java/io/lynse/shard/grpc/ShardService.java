@@ -61,6 +61,7 @@ import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.Unreached;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteReply;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -91,8 +92,15 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * @param staleEpochCounter the counter of calls with an old epoch, reported in probes
      * @param executor runs the chunked responses
      */
-    ShardService(Engine engine, NodeMembership membership, MemberDriver member, Supplier<RequestMemory> memoryFactory, long entryBytesMax, String version,
-            StaleEpochCounter staleEpochCounter, Executor executor) {
+    ShardService(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            Supplier<RequestMemory> memoryFactory,
+            long entryBytesMax,
+            String version,
+            StaleEpochCounter staleEpochCounter,
+            Executor executor) {
         this.engine = engine;
         this.leases = new LeaseGate(progress(engine));
         this.membership = membership;
@@ -106,157 +114,263 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public StreamObserver<WriteChunk> write(StreamObserver<WriteReply> reply) {
-        var appender = new WriteCall.Appender() {
-            @Override
-            public void requirePrimary(Fence fence) {
-                member.requirePrimary(fence);
-            }
+        var appender =
+                new WriteCall.Appender() {
+                    @Override
+                    public void requirePrimary(Fence fence) {
+                        member.requirePrimary(fence);
+                    }
 
-            @Override
-            public WriteReply append(ReplicatedWriter.Conditions conditions, EncodedEntry entry, RequestMemory memory) {
-                var writer = new ReplicatedWriter(engine, member, leases, conditions);
-                return ApplyResultWire.reply(writer.write(entry, memory, Deadlines.current()), engine);
-            }
-        };
-        return new WriteCall(Replies.toleratingCancel(reply), appender, memoryFactory.get(), entryBytesMax);
+                    @Override
+                    public WriteReply append(
+                            ReplicatedWriter.Conditions conditions,
+                            EncodedEntry entry,
+                            RequestMemory memory) {
+                        var writer = new ReplicatedWriter(engine, member, leases, conditions);
+                        return ApplyResultWire.reply(
+                                writer.write(entry, memory, Deadlines.current()), engine);
+                    }
+                };
+        return new WriteCall(
+                Replies.toleratingCancel(reply), appender, memoryFactory.get(), entryBytesMax);
     }
 
     @Override
     public void search(SearchRequest request, StreamObserver<SearchReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            requireReadable(request.getFence());
-            CollectionId collection = collection(request.getOptions().getCollectionId());
-            float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
-            try (RequestMemory memory = memoryFactory.get()) {
-                var hits = engine.search(collection, new Query(vector, options(request.getOptions())), memory, Deadlines.current());
-                return SearchReply.newBuilder().setHits(Wire.hits(hits)).setHoldsTextIds(holdsTextIds(collection)).build();
-            }
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    requireReadable(request.getFence());
+                    CollectionId collection = collection(request.getOptions().getCollectionId());
+                    float[] vector =
+                            Replies.decode("vector", () -> Wire.vector(request.getVector()));
+                    try (RequestMemory memory = memoryFactory.get()) {
+                        var hits =
+                                engine.search(
+                                        collection,
+                                        new Query(vector, options(request.getOptions())),
+                                        memory,
+                                        Deadlines.current());
+                        return SearchReply.newBuilder()
+                                .setHits(Wire.hits(hits))
+                                .setHoldsTextIds(holdsTextIds(collection))
+                                .build();
+                    }
+                });
     }
 
     @Override
     public StreamObserver<Chunk> batchSearch(StreamObserver<Chunk> reply) {
         var out = new ChunkedReply(reply);
-        return new ChunkedRequest(memoryFactory.get(), entryBytesMax, assembled -> out.send(executor, assembled.memory(), () -> batchSearch(assembled)), out::fail);
+        return new ChunkedRequest(
+                memoryFactory.get(),
+                entryBytesMax,
+                assembled -> out.send(executor, assembled.memory(), () -> batchSearch(assembled)),
+                out::fail);
     }
 
     private BulkMessage batchSearch(ChunkedRequest.Assembled assembled) {
-        var parsed = assembled.parse(BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
+        var parsed =
+                assembled.parse(
+                        BatchSearchRequest.parser(), BatchSearchRequest.VECTORS_FIELD_NUMBER);
         BatchSearchRequest request = parsed.message();
         requireReadable(request.getFence());
         CollectionId collection = collection(request.getOptions().getCollectionId());
-        Vectors queries = Replies.decode("vectors", () -> new Vectors(
-                request.getQueries(), request.getDimension(), ElementType.FLOAT32, parsed.large()));
-        var results = engine.batchSearch(collection, queries, options(request.getOptions()), assembled.memory(), Deadlines.current());
-        for (Hits hits : results) assembled.memory().countHeap(hits.size() * HIT_BYTES); // the reply message holds a second copy
-        return new BulkMessage(BatchSearchReply.newBuilder()
-                .addAllResults(results.stream().map(Wire::hits).toList())
-                .setHoldsTextIds(holdsTextIds(collection))
-                .build());
+        Vectors queries =
+                Replies.decode(
+                        "vectors",
+                        () ->
+                                new Vectors(
+                                        request.getQueries(),
+                                        request.getDimension(),
+                                        ElementType.FLOAT32,
+                                        parsed.large()));
+        var results =
+                engine.batchSearch(
+                        collection,
+                        queries,
+                        options(request.getOptions()),
+                        assembled.memory(),
+                        Deadlines.current());
+        // The reply message holds a second copy.
+        for (Hits hits : results) assembled.memory().countHeap(hits.size() * HIT_BYTES);
+        return new BulkMessage(
+                BatchSearchReply.newBuilder()
+                        .addAllResults(results.stream().map(Wire::hits).toList())
+                        .setHoldsTextIds(holdsTextIds(collection))
+                        .build());
     }
 
     @Override
     public void readRows(ReadRowsRequest request, StreamObserver<Chunk> reply) {
         RequestMemory memory = memoryFactory.get();
-        new ChunkedReply(reply).send(executor, memory, () -> {
-            requireReadable(request.getFence());
-            RowSelection selection = Replies.decode("which", () -> Wire.selection(request));
-            return Wire.rowsReply(engine.read(
-                    collection(request.getCollectionId()), selection, !request.getWithoutVectors(), !request.getWithoutFields(), memory, Deadlines.current()));
-        });
+        new ChunkedReply(reply)
+                .send(
+                        executor,
+                        memory,
+                        () -> {
+                            requireReadable(request.getFence());
+                            RowSelection selection =
+                                    Replies.decode("which", () -> Wire.selection(request));
+                            return Wire.rowsReply(
+                                    engine.read(
+                                            collection(request.getCollectionId()),
+                                            selection,
+                                            !request.getWithoutVectors(),
+                                            !request.getWithoutFields(),
+                                            memory,
+                                            Deadlines.current()));
+                        });
     }
 
     @Override
-    public void describeCollection(DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            requireReadable(request.getFence());
-            return ApplyResultWire.collectionState(engine.stats(collection(request.getCollectionId()), request.getWithFieldNames()), engine);
-        });
+    public void describeCollection(
+            DescribeCollectionRequest request, StreamObserver<CollectionState> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    requireReadable(request.getFence());
+                    return ApplyResultWire.collectionState(
+                            engine.stats(
+                                    collection(request.getCollectionId()),
+                                    request.getWithFieldNames()),
+                            engine);
+                });
     }
 
     @Override
     public void awaitIndex(AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            requireReadable(request.getFence());
-            CollectionId collection = collection(request.getCollectionId());
-            Deadline wait = Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
-            IndexState state = IndexBuildWaiter.await(engine.indexBuilt(collection), wait).orElseGet(() -> engine.indexState(collection));
-            return IndexReport.newBuilder()
-                    .setBuilding(state.phase() == IndexState.Phase.BUILDING)
-                    .setFailed(state.phase() == IndexState.Phase.FAILED)
-                    .setState(state.text())
-                    .setProblem(state.problem() == null ? "" : state.problem().text())
-                    .build();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    requireReadable(request.getFence());
+                    CollectionId collection = collection(request.getCollectionId());
+                    Deadline wait =
+                            Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
+                    IndexState state =
+                            IndexBuildWaiter.await(engine.indexBuilt(collection), wait)
+                                    .orElseGet(() -> engine.indexState(collection));
+                    return IndexReport.newBuilder()
+                            .setBuilding(state.phase() == IndexState.Phase.BUILDING)
+                            .setFailed(state.phase() == IndexState.Phase.FAILED)
+                            .setState(state.text())
+                            .setProblem(state.problem() == null ? "" : state.problem().text())
+                            .build();
+                });
     }
 
     @Override
-    public void listCollections(ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            requireReadable(request.getFence());
-            LeaseEpoch lease = Fences.lease(request.getFence());
-            if (lease != null) leases.awaitReadable(lease, Deadlines.current());
-            Catalog catalog = engine.catalog();
-            var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
-            for (CollectionInfo info : catalog.collections()) {
-                var parameters = IndexWire.message(catalog.indexParameters(info.id()));
-                stateUnlessDropped(info).ifPresent(state -> out.addCollections(state.toBuilder().setIndexParameters(parameters)));
-            }
-            return out.build();
-        });
+    public void listCollections(
+            ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    requireReadable(request.getFence());
+                    LeaseEpoch lease = Fences.lease(request.getFence());
+                    if (lease != null) leases.awaitReadable(lease, Deadlines.current());
+                    Catalog catalog = engine.catalog();
+                    var out =
+                            ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
+                    for (CollectionInfo info : catalog.collections()) {
+                        var parameters = IndexWire.message(catalog.indexParameters(info.id()));
+                        stateUnlessDropped(info)
+                                .ifPresent(
+                                        state ->
+                                                out.addCollections(
+                                                        state.toBuilder()
+                                                                .setIndexParameters(parameters)));
+                    }
+                    return out.build();
+                });
     }
 
     @Override
     public void checkpoint(CheckpointRequest request, StreamObserver<CheckpointReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            requireReadable(request.getFence());
-            return CheckpointReply.newBuilder().setFoldedLsn(engine.checkpoint().value()).build();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    requireReadable(request.getFence());
+                    return CheckpointReply.newBuilder()
+                            .setFoldedLsn(engine.checkpoint().value())
+                            .build();
+                });
     }
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            var view = request.hasView() ? Replies.decode("view", () -> ViewWire.view(request.getView())) : null;
-            LeaseEpoch lease = Replies.decode("lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
-            // Record the lease before applying the view, because the resulting role may be fenced by it. Ignore the lease of another cluster that once had a node at this address.
-            if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) leases.observe(lease);
-            MemberDriver.ProbeResult viewResult = member.probe(view, request.getUri(), Deadlines.current());
-            RuntimeState now = membership.state();
-            MemberReport report = viewResult.report();
-            Optional<String> rejection = viewResult.rejection();
-            var assignment = now.persistent().assignment();
-            var response = ProbeReply.newBuilder()
-                    .setNodeId(now.self().value())
-                    .setVersion(version)
-                    .setClusterId(assignment == null ? "" : assignment.view().clusterId())
-                    .setGroup(assignment == null ? "" : assignment.view().group().value())
-                    .setSeenEpoch(now.persistent().seenEpoch().value())
-                    .setLedEpoch(now.persistent().ledEpoch().value())
-                    // A node cannot lead under a view that it rejected, whatever its role in its own cluster.
-                    .setCanLead(report.leads() && rejection.isEmpty())
-                    .setRole(report.role().text())
-                    .setLastLsn(engine.lastLsn().value())
-                    .setCommittedLsn(engine.appliedLsn().value())
-                    .setLastEpoch(report.lastEpoch().value())
-                    .setUnverified(report.unverified())
-                    .setLargestStamp(engine.largestStamp())
-                    .setLargestCollectionId(engine.largestCollectionId())
-                    .setCopy(report.integrity().text())
-                    .setTrouble(Objects.requireNonNullElseGet(engine.quarantine(), () -> rejection.orElse(report.problem())))
-                    .setPrimarySilentMillis(report.sincePrimaryContact().toMillis())
-                    .setPrimaryRefuses(report.primaryRefusedConnection())
-                    .setHandedOver(report.handedOver())
-                    .setDraining(member.isDraining())
-                    .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
-                    .setDiskFull(engine.health().isFull())
-                    .setStaleCalls(staleEpochCounter.count());
-            CatchUpProgress rebuild = member.rebuildProgress();
-            if (rebuild.phase() != CatchUpProgress.Phase.NONE) response.setFiles(rebuildProgress(rebuild));
-            if (report.leads()) response.setCompared(checksumStatus(report));
-            viewResult.unreached().forEach((uri, reason) -> response.addUnreached(Unreached.newBuilder().setUri(uri).setReason(reason)));
-            return response.build();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    var view =
+                            request.hasView()
+                                    ? Replies.decode("view", () -> ViewWire.view(request.getView()))
+                                    : null;
+                    LeaseEpoch lease =
+                            Replies.decode(
+                                    "lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
+                    // Record the lease before applying the view, because the resulting role may be
+                    // fenced by it. Ignore the lease of another cluster that once had a node at
+                    // this address.
+                    if (view == null
+                            || membership.state().persistent().mayBelongTo(view.clusterId())) {
+                        leases.observe(lease);
+                    }
+                    MemberDriver.ProbeResult viewResult =
+                            member.probe(view, request.getUri(), Deadlines.current());
+                    RuntimeState now = membership.state();
+                    MemberReport report = viewResult.report();
+                    Optional<String> rejection = viewResult.rejection();
+                    var assignment = now.persistent().assignment();
+                    var response =
+                            ProbeReply.newBuilder()
+                                    .setNodeId(now.self().value())
+                                    .setVersion(version)
+                                    .setClusterId(
+                                            assignment == null ? "" : assignment.view().clusterId())
+                                    .setGroup(
+                                            assignment == null
+                                                    ? ""
+                                                    : assignment.view().group().value())
+                                    .setSeenEpoch(now.persistent().seenEpoch().value())
+                                    .setLedEpoch(now.persistent().ledEpoch().value())
+                                    // A node cannot lead under a view that it rejected, whatever
+                                    // its role in its own cluster.
+                                    .setCanLead(report.leads() && rejection.isEmpty())
+                                    .setRole(report.role().text())
+                                    .setLastLsn(engine.lastLsn().value())
+                                    .setCommittedLsn(engine.appliedLsn().value())
+                                    .setLastEpoch(report.lastEpoch().value())
+                                    .setUnverified(report.unverified())
+                                    .setLargestStamp(engine.largestStamp())
+                                    .setLargestCollectionId(engine.largestCollectionId())
+                                    .setCopy(report.integrity().text())
+                                    .setTrouble(
+                                            Objects.requireNonNullElseGet(
+                                                    engine.quarantine(),
+                                                    () -> rejection.orElse(report.problem())))
+                                    .setPrimarySilentMillis(report.sincePrimaryContact().toMillis())
+                                    .setPrimaryRefuses(report.primaryRefusedConnection())
+                                    .setHandedOver(report.handedOver())
+                                    .setDraining(member.isDraining())
+                                    .setDiskSilentMillis(
+                                            engine.health().currentIoDuration().toMillis())
+                                    .setDiskFull(engine.health().isFull())
+                                    .setStaleCalls(staleEpochCounter.count());
+                    CatchUpProgress rebuild = member.rebuildProgress();
+                    if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
+                        response.setFiles(rebuildProgress(rebuild));
+                    }
+                    if (report.leads()) response.setCompared(checksumStatus(report));
+                    viewResult
+                            .unreached()
+                            .forEach(
+                                    (uri, reason) ->
+                                            response.addUnreached(
+                                                    Unreached.newBuilder()
+                                                            .setUri(uri)
+                                                            .setReason(reason)));
+                    return response.build();
+                });
     }
 
     private static ComparedRows checksumStatus(MemberReport report) {
@@ -264,7 +378,9 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         Divergence divergence = report.divergence();
         if (divergence == null) return out.build();
         divergence.members().forEach(member -> out.addDiffering(member.uri()));
-        return out.setDifferingLsn(divergence.lsn().value()).setWhere(divergence.description()).build();
+        return out.setDifferingLsn(divergence.lsn().value())
+                .setWhere(divergence.description())
+                .build();
     }
 
     private static FilesTaken rebuildProgress(CatchUpProgress progress) {
@@ -278,18 +394,26 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void handOver(HandOverRequest request, StreamObserver<HandOverReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            boolean handedOver = member.handOver(Fences.fence(request.getFence()), request.getBegin(), Deadlines.current());
-            return HandOverReply.newBuilder().setHandedOver(handedOver).build();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    boolean handedOver =
+                            member.handOver(
+                                    Fences.fence(request.getFence()),
+                                    request.getBegin(),
+                                    Deadlines.current());
+                    return HandOverReply.newBuilder().setHandedOver(handedOver).build();
+                });
     }
 
     @Override
     public void giveUpCopy(GiveUpCopyRequest request, StreamObserver<GiveUpCopyReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            member.markForRebuild(Fences.fence(request.getFence()), Deadlines.current());
-            return GiveUpCopyReply.getDefaultInstance();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    member.markForRebuild(Fences.fence(request.getFence()), Deadlines.current());
+                    return GiveUpCopyReply.getDefaultInstance();
+                });
     }
 
     private static LeaseGate.Progress progress(Engine engine) {
@@ -320,12 +444,15 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     private Optional<CollectionState> stateUnlessDropped(CollectionInfo info) {
         try {
-            return Optional.of(ApplyResultWire.collectionState(engine.stats(info.id(), false), engine));
+            return Optional.of(
+                    ApplyResultWire.collectionState(engine.stats(info.id(), false), engine));
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();
-                // The collection's files failed, but it still exists in the catalog, which is what the caller asks for.
-                case LynseError.Unavailable(String reason, _) -> Optional.of(Wire.state(info).toBuilder().setIndexState(reason).build());
+                // The collection's files failed, but it still exists in the catalog, which is what
+                // the caller asks for.
+                case LynseError.Unavailable(String reason, _) ->
+                        Optional.of(Wire.state(info).toBuilder().setIndexState(reason).build());
                 default -> throw failed;
             };
         }

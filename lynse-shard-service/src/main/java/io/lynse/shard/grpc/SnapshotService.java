@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
+
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
@@ -22,6 +23,7 @@ import io.lynse.wire.v1.HeldFile;
 import io.lynse.wire.v1.HeldFiles;
 import io.lynse.wire.v1.HoldRequest;
 import io.lynse.wire.v1.WantedBytes;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,7 +48,11 @@ final class SnapshotService extends CheckpointFilesGrpc.CheckpointFilesImplBase 
      * @param rateLimiter the rate limit, shared by all receivers
      * @param executor runs the streaming responses
      */
-    SnapshotService(SnapshotLeases leases, Consumer<Fence> requirePrimary, RateLimiter rateLimiter, Executor executor) {
+    SnapshotService(
+            SnapshotLeases leases,
+            Consumer<Fence> requirePrimary,
+            RateLimiter rateLimiter,
+            Executor executor) {
         this.leases = leases;
         this.requirePrimary = requirePrimary;
         this.rateLimiter = rateLimiter;
@@ -60,82 +66,126 @@ final class SnapshotService extends CheckpointFilesGrpc.CheckpointFilesImplBase 
     @Override
     public void hold(HoldRequest request, StreamObserver<HeldFiles> reply) {
         var out = new FlowControlledReply<HeldFiles>(reply);
-        send(out, () -> {
-            requirePrimary.accept(Fences.fence(request.getFence()));
-            NodeId receiver = Replies.decode("node_id", () -> new NodeId(request.getNodeId()));
-            SnapshotLeases.Lease lease = leases.acquire(receiver, request.getAnew());
-            CheckpointManifest manifest = lease.checkpoint().manifest();
-            List<CheckpointFile> files = manifest.files();
-            for (int from = 0; from < files.size(); from += FILES_PER_MESSAGE) {
-                var part = HeldFiles.newBuilder().setCheckpointId(lease.id()).setLsn(manifest.lsn().value()).setFileCount(files.size());
-                for (CheckpointFile file : files.subList(from, Math.min(files.size(), from + FILES_PER_MESSAGE))) {
-                    part.addFiles(HeldFile.newBuilder().setPath(file.path()).setBytes(file.bytes()).setSummedBytes(file.checksummedBytes()).setCrc32(file.crc32()));
-                }
-                out.send(part.build());
-            }
-        });
+        send(
+                out,
+                () -> {
+                    requirePrimary.accept(Fences.fence(request.getFence()));
+                    NodeId receiver =
+                            Replies.decode("node_id", () -> new NodeId(request.getNodeId()));
+                    SnapshotLeases.Lease lease = leases.acquire(receiver, request.getAnew());
+                    CheckpointManifest manifest = lease.checkpoint().manifest();
+                    List<CheckpointFile> files = manifest.files();
+                    for (int from = 0; from < files.size(); from += FILES_PER_MESSAGE) {
+                        var part =
+                                HeldFiles.newBuilder()
+                                        .setCheckpointId(lease.id())
+                                        .setLsn(manifest.lsn().value())
+                                        .setFileCount(files.size());
+                        for (CheckpointFile file :
+                                files.subList(
+                                        from, Math.min(files.size(), from + FILES_PER_MESSAGE))) {
+                            part.addFiles(
+                                    HeldFile.newBuilder()
+                                            .setPath(file.path())
+                                            .setBytes(file.bytes())
+                                            .setSummedBytes(file.checksummedBytes())
+                                            .setCrc32(file.crc32()));
+                        }
+                        out.send(part.build());
+                    }
+                });
     }
 
     @Override
     public void fetch(FetchRequest request, StreamObserver<FilePiece> reply) {
         var out = new FlowControlledReply<FilePiece>(reply);
-        send(out, () -> {
-            long bytes = 0;
-            for (WantedBytes range : request.getWantedList()) {
-                // The lengths are unsigned on the wire, so check each one before summing to prevent an overflow.
-                if (range.getBytes() < 0 || range.getBytes() > SnapshotFetch.BYTES_PER_CALL_MAX) throw requestTooLarge();
-                bytes += range.getBytes();
-                if (bytes > SnapshotFetch.BYTES_PER_CALL_MAX) throw requestTooLarge();
-            }
-            for (WantedBytes range : request.getWantedList()) send(request.getCheckpointId(), range, out);
-        });
+        send(
+                out,
+                () -> {
+                    long bytes = 0;
+                    for (WantedBytes range : request.getWantedList()) {
+                        // The lengths are unsigned on the wire, so check each one before summing to
+                        // prevent an overflow.
+                        if (range.getBytes() < 0
+                                || range.getBytes() > SnapshotFetch.BYTES_PER_CALL_MAX) {
+                            throw requestTooLarge();
+                        }
+                        bytes += range.getBytes();
+                        if (bytes > SnapshotFetch.BYTES_PER_CALL_MAX) throw requestTooLarge();
+                    }
+                    for (WantedBytes range : request.getWantedList()) {
+                        send(request.getCheckpointId(), range, out);
+                    }
+                });
     }
 
     private static LynseException requestTooLarge() {
-        return new LynseException(LynseError.invalid("wanted", "a fetch may request at most " + SnapshotFetch.BYTES_PER_CALL_MAX + " bytes"));
+        return new LynseException(
+                LynseError.invalid(
+                        "wanted",
+                        "a fetch may request at most "
+                                + SnapshotFetch.BYTES_PER_CALL_MAX
+                                + " bytes"));
     }
 
-    private void send(String id, WantedBytes range, FlowControlledReply<FilePiece> out) throws IOException, InterruptedException {
+    private void send(String id, WantedBytes range, FlowControlledReply<FilePiece> out)
+            throws IOException, InterruptedException {
         long end = range.getOffset() + range.getBytes();
         for (long at = range.getOffset(); at < end; ) {
             SnapshotLease checkpoint = leases.renew(id).checkpoint(); // each chunk renews the lease
             ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at));
             checkpoint.read(range.getFile(), at, chunk);
-            if (!chunk.flip().hasRemaining()) throw new LynseException(LynseError.invalid("bytes", "the file ends at byte " + at));
+            if (!chunk.flip().hasRemaining()) {
+                throw new LynseException(
+                        LynseError.invalid("bytes", "the file ends at byte " + at));
+            }
             Thread.sleep(rateLimiter.reserve(chunk.remaining()));
-            out.send(FilePiece.newBuilder().setFile(range.getFile()).setOffset(at).setData(UnsafeByteOperations.unsafeWrap(chunk)).build());
+            out.send(
+                    FilePiece.newBuilder()
+                            .setFile(range.getFile())
+                            .setOffset(at)
+                            .setData(UnsafeByteOperations.unsafeWrap(chunk))
+                            .build());
             at += chunk.remaining();
         }
     }
 
     @Override
     public void keep(HeldCheckpoint request, StreamObserver<HeldCheckpointReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            leases.renew(request.getCheckpointId());
-            return HeldCheckpointReply.getDefaultInstance();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    leases.renew(request.getCheckpointId());
+                    return HeldCheckpointReply.getDefaultInstance();
+                });
     }
 
     @Override
     public void release(HeldCheckpoint request, StreamObserver<HeldCheckpointReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> {
-            leases.release(request.getCheckpointId());
-            return HeldCheckpointReply.getDefaultInstance();
-        });
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    leases.release(request.getCheckpointId());
+                    return HeldCheckpointReply.getDefaultInstance();
+                });
     }
 
     private void send(FlowControlledReply<?> out, ResponseWriter writer) {
-        executor.execute(Context.current().wrap(() -> {
-            try {
-                writer.run();
-                out.complete();
-            } catch (IOException disconnected) {
-                // The caller disconnected or its deadline passed, so there is no one to notify.
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException failure) {
-                out.fail(failure);
-            }
-        }));
+        executor.execute(
+                Context.current()
+                        .wrap(
+                                () -> {
+                                    try {
+                                        writer.run();
+                                        out.complete();
+                                    } catch (IOException disconnected) {
+                                        // The caller disconnected or its deadline passed, so there
+                                        // is no one to notify.
+                                    } catch (InterruptedException interrupted) {
+                                        Thread.currentThread().interrupt();
+                                    } catch (RuntimeException failure) {
+                                        out.fail(failure);
+                                    }
+                                }));
     }
 }

@@ -9,12 +9,17 @@ import io.grpc.Status;
 import io.lynse.error.GrpcErrors;
 import io.lynse.error.LynseError.StaleEpoch;
 import io.lynse.model.cluster.Epoch;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the calls that are rejected because they carry an old epoch, and logs the first one after each promotion. */
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Counts the calls that are rejected because they carry an old epoch, and logs the first one after
+ * each promotion.
+ */
 final class StaleEpochCounter implements ServerInterceptor {
 
     private static final Logger log = LoggerFactory.getLogger(StaleEpochCounter.class);
@@ -28,22 +33,32 @@ final class StaleEpochCounter implements ServerInterceptor {
     }
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        return next.startCall(new SimpleForwardingServerCall<>(call) {
-            @Override
-            public void close(Status status, Metadata trailers) {
-                if (status.getCode() == Status.Code.ABORTED
-                        && GrpcErrors.fromGrpc(status.asRuntimeException(trailers)).orElse(null) instanceof StaleEpoch(Epoch given, Epoch current)) {
-                    recordRejection(call.getMethodDescriptor().getFullMethodName(), given, current);
-                }
-                super.close(status, trailers);
-            }
-        }, headers);
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return next.startCall(
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        if (status.getCode() == Status.Code.ABORTED
+                                && GrpcErrors.fromGrpc(status.asRuntimeException(trailers))
+                                                .orElse(null)
+                                        instanceof StaleEpoch(Epoch given, Epoch current)) {
+                            recordRejection(
+                                    call.getMethodDescriptor().getFullMethodName(), given, current);
+                        }
+                        super.close(status, trailers);
+                    }
+                },
+                headers);
     }
 
     private void recordRejection(String call, Epoch given, Epoch current) {
         count.incrementAndGet();
         if (current.equals(lastLoggedEpoch.getAndSet(current))) return;
-        log.atInfo().addKeyValue("call", call).addKeyValue("epoch", given).addKeyValue("epoch_seen", current).log("rejected a call with an old epoch");
+        log.atInfo()
+                .addKeyValue("call", call)
+                .addKeyValue("epoch", given)
+                .addKeyValue("epoch_seen", current)
+                .log("rejected a call with an old epoch");
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.stub.StreamObserver;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -11,16 +12,24 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
-import java.nio.ByteBuffer;
+
 import org.jspecify.annotations.Nullable;
 
-/** Receives one write: a header with the size, followed by the bytes of one log entry. The entry is received in full before it is appended, so a slow caller delays no other write. Its memory is reserved up front from the node's budgets. An instance serves one call, and gRPC invokes it from one thread at a time. */
+import java.nio.ByteBuffer;
+
+/**
+ * Receives one write: a header with the size, followed by the bytes of one log entry. The entry is
+ * received in full before it is appended, so a slow caller delays no other write. Its memory is
+ * reserved up front from the node's budgets. An instance serves one call, and gRPC invokes it from
+ * one thread at a time.
+ */
 final class WriteCall implements StreamObserver<WriteChunk> {
 
     /** Processes a completely received entry. */
     interface Appender {
         /**
          * Returns when the entry is applied.
+         *
          * @param memory in which the entry lies; to be retained if it is needed longer than that
          * @throws LynseException as the caller is to see it
          */
@@ -44,7 +53,11 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     /** An accepted header and the part of the entry received so far. */
     private record Incoming(Conditions conditions, int type, int version, ByteBuffer payload) {}
 
-    WriteCall(StreamObserver<WriteReply> reply, Appender appender, RequestMemory memory, long entryBytesMax) {
+    WriteCall(
+            StreamObserver<WriteReply> reply,
+            Appender appender,
+            RequestMemory memory,
+            long entryBytesMax) {
         this.reply = reply;
         this.appender = appender;
         this.entryBytesMax = entryBytesMax;
@@ -79,12 +92,20 @@ final class WriteCall implements StreamObserver<WriteChunk> {
             return;
         }
         if (received.payload().hasRemaining()) {
-            fail(invalid("data", "the entry ends " + received.payload().remaining() + " bytes early"));
+            fail(
+                    invalid(
+                            "data",
+                            "the entry ends " + received.payload().remaining() + " bytes early"));
             return;
         }
         WriteReply response;
         try {
-            response = appender.append(received.conditions(), new EncodedEntry(received.type(), received.version(), received.payload().flip()), memory);
+            response =
+                    appender.append(
+                            received.conditions(),
+                            new EncodedEntry(
+                                    received.type(), received.version(), received.payload().flip()),
+                            memory);
         } catch (RuntimeException failure) {
             fail(failure);
             return;
@@ -97,18 +118,32 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     private void onHeader(WriteHeader header) {
         if (incoming != null) throw invalid("header", "a write must have only one header");
         Fence fence = Fences.fence(header.getFence());
-        // Check before the data arrives too, so that a caller that reached the wrong node need not send it.
+        // Check before the data arrives too, so that a caller that reached the wrong node need not
+        // send it.
         appender.requirePrimary(fence);
         long bytes = header.getEntryBytes();
-        if (bytes < 0 || bytes > entryBytesMax) throw new LynseException(new LynseError.PayloadTooLarge(bytes, entryBytesMax));
-        var conditions = new Conditions(fence, Fences.lease(header.getFence()), Fences.retrySince(header.getFence()));
-        incoming = new Incoming(conditions, header.getEntryType(), header.getEntryVersion(), memory.allocate(bytes));
+        if (bytes < 0 || bytes > entryBytesMax) {
+            throw new LynseException(new LynseError.PayloadTooLarge(bytes, entryBytesMax));
+        }
+        var conditions =
+                new Conditions(
+                        fence,
+                        Fences.lease(header.getFence()),
+                        Fences.retrySince(header.getFence()));
+        incoming =
+                new Incoming(
+                        conditions,
+                        header.getEntryType(),
+                        header.getEntryVersion(),
+                        memory.allocate(bytes));
     }
 
     private void onData(ByteString data) {
         Incoming current = incoming;
         if (current == null) throw invalid("header", "a write must begin with a header");
-        if (data.size() > current.payload().remaining()) throw invalid("data", "the entry is longer than its header declares");
+        if (data.size() > current.payload().remaining()) {
+            throw invalid("data", "the entry is longer than its header declares");
+        }
         data.copyTo(current.payload());
     }
 

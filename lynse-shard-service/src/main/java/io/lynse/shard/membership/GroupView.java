@@ -8,18 +8,22 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a shard group in one version of the cluster metadata.
  *
  * @param metaEpoch the version of the metadata that this view was taken from
  * @param version the version of the group, incremented by every accepted change of its in-sync set
- * @param coordinatorUri the coordinator to name to a client that sends a request directly to a member; may be empty
- * @param owners the addresses of the metadata owners ({@code http://host:port}); empty if a coordinator stores the metadata
+ * @param coordinatorUri the coordinator to name to a client that sends a request directly to a
+ *     member; may be empty
+ * @param owners the addresses of the metadata owners ({@code http://host:port}); empty if a
+ *     coordinator stores the metadata
  */
 public record GroupView(
         String clusterId,
@@ -37,25 +41,59 @@ public record GroupView(
             Comparator.comparing(GroupView::primaryEpoch).thenComparingLong(GroupView::metaEpoch);
 
     public GroupView {
-        if (clusterId.isBlank()) throw new IllegalArgumentException("a view must have a cluster id");
+        if (clusterId.isBlank()) {
+            throw new IllegalArgumentException("a view must have a cluster id");
+        }
         replicas = List.copyOf(replicas);
         owners = List.copyOf(owners);
     }
 
-    /** Creates a view for a cluster whose coordinator stores the metadata and whose writes wait for the in-sync replicas. */
+    /**
+     * Creates a view for a cluster whose coordinator stores the metadata and whose writes wait for
+     * the in-sync replicas.
+     */
     public GroupView(
-            String clusterId, ShardGroupId group, Epoch primaryEpoch, long metaEpoch, long version, Member primary, List<Replica> replicas, String coordinatorUri) {
-        this(clusterId, group, primaryEpoch, metaEpoch, version, primary, replicas, coordinatorUri, List.of(), Durability.DEFAULT);
+            String clusterId,
+            ShardGroupId group,
+            Epoch primaryEpoch,
+            long metaEpoch,
+            long version,
+            Member primary,
+            List<Replica> replicas,
+            String coordinatorUri) {
+        this(
+                clusterId,
+                group,
+                primaryEpoch,
+                metaEpoch,
+                version,
+                primary,
+                replicas,
+                coordinatorUri,
+                List.of(),
+                Durability.DEFAULT);
     }
 
     /** Returns the same view with the given replicas. */
     public GroupView withReplicas(List<Replica> newReplicas) {
-        return new GroupView(clusterId, group, primaryEpoch, metaEpoch, version, primary, newReplicas, coordinatorUri, owners, durability);
+        return new GroupView(
+                clusterId,
+                group,
+                primaryEpoch,
+                metaEpoch,
+                version,
+                primary,
+                newReplicas,
+                coordinatorUri,
+                owners,
+                durability);
     }
 
     /** Returns all members, with the primary first. */
     public List<MemberImage> members() {
-        return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member)).map(Member::image).toList();
+        return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member))
+                .map(Member::image)
+                .toList();
     }
 
     /**
@@ -64,13 +102,17 @@ public record GroupView(
      * @param self the primary, which knows its node id before the metadata records it
      */
     public ShardGroupImage toImage(MemberImage self) {
-        List<ReplicaImage> others = replicas.stream().map(replica -> new ReplicaImage(replica.member().image(), replica.state())).toList();
+        List<ReplicaImage> others =
+                replicas.stream()
+                        .map(replica -> new ReplicaImage(replica.member().image(), replica.state()))
+                        .toList();
         return new ShardGroupImage(group, self, primaryEpoch, version, others);
     }
 
     /** Returns whether the view lists a member with this address and node id. */
     boolean hasMember(String uri, NodeId node) {
-        return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member)).anyMatch(new Member(uri, node)::equals);
+        return Stream.concat(Stream.of(primary), replicas.stream().map(Replica::member))
+                .anyMatch(new Member(uri, node)::equals);
     }
 
     /** Compares by primary epoch and then by metadata epoch. A node adopts only newer views. */
@@ -85,7 +127,10 @@ public record GroupView(
      */
     public record Member(String uri, @Nullable NodeId nodeId) {
 
-        /** Returns whether this member is the given node at the given address. Once a node id is known, the address alone is not enough. */
+        /**
+         * Returns whether this member is the given node at the given address. Once a node id is
+         * known, the address alone is not enough.
+         */
         public boolean matches(String uri, NodeId id) {
             return this.uri.equals(uri) && (nodeId == null || nodeId.equals(id));
         }

@@ -5,17 +5,24 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Fences coordinators by lease. Only the coordinator with the latest lease known to this node may reconcile the group with the metadata. Requests under an earlier lease are rejected, and its running changes finish before the next leader reads or changes anything. A leader that resumes after a pause therefore cannot recreate what its successor dropped.
+ * Fences coordinators by lease. Only the coordinator with the latest lease known to this node may
+ * reconcile the group with the metadata. Requests under an earlier lease are rejected, and its
+ * running changes finish before the next leader reads or changes anything. A leader that resumes
+ * after a pause therefore cannot recreate what its successor dropped.
  *
- * <p>The lease is not persisted. A restarted primary leads again only after the probe that delivers its promotion, and that probe also carries the lease.
+ * <p>The lease is not persisted. A restarted primary leads again only after the probe that delivers
+ * its promotion, and that probe also carries the lease.
  *
- * <p>A change with an unknown outcome has ended for its caller, but may still be in the log of this node or of the next primary. A read therefore waits until the whole log is applied. A change need not wait, because it follows the earlier one in the log.
+ * <p>A change with an unknown outcome has ended for its caller, but may still be in the log of this
+ * node or of the next primary. A read therefore waits until the whole log is applied. A change need
+ * not wait, because it follows the earlier one in the log.
  *
  * <p>This class is thread-safe.
  */
@@ -53,9 +60,11 @@ public final class LeaseGate {
     }
 
     /**
-     * Prepares a read under this lease. Returns when no change of an earlier lease can still take effect.
+     * Prepares a read under this lease. Returns when no change of an earlier lease can still take
+     * effect.
      *
-     * @throws LynseException Conflict if the lease is superseded, or Unavailable if an earlier leader's changes are still pending at the deadline
+     * @throws LynseException Conflict if the lease is superseded, or Unavailable if an earlier
+     *     leader's changes are still pending at the deadline
      */
     public void awaitReadable(LeaseEpoch lease, Deadline deadline) {
         synchronized (this) {
@@ -68,8 +77,13 @@ public final class LeaseGate {
         // A deposed primary may truncate entries that no other member has.
         while (log.applied().compareTo(end) < 0 && log.applied().compareTo(log.last()) < 0) {
             if (deadline.passed()) {
-                throw new LynseException(new LynseError.Unavailable(
-                        "log entries up to LSN " + end + " are not committed yet, and may come from an earlier coordinator leader", RETRY_AFTER));
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "log entries up to LSN "
+                                        + end
+                                        + " are not committed yet, and may come from an earlier"
+                                        + " coordinator leader",
+                                RETRY_AFTER));
             }
             try {
                 Thread.sleep(POLL_INTERVAL);
@@ -85,7 +99,8 @@ public final class LeaseGate {
      * @param change starts the change; later leases are blocked until it completes
      * @throws LynseException as {@link #awaitReadable}, or any error that {@code change} throws
      */
-    public <T> CompletableFuture<T> runChange(LeaseEpoch lease, Deadline deadline, Supplier<CompletableFuture<T>> change) {
+    public <T> CompletableFuture<T> runChange(
+            LeaseEpoch lease, Deadline deadline, Supplier<CompletableFuture<T>> change) {
         synchronized (this) {
             enter(lease, deadline);
             runningChanges++;
@@ -104,7 +119,12 @@ public final class LeaseGate {
         observe(lease);
         rejectIfSuperseded(lease);
         while (runningEarlierChanges > 0) {
-            if (deadline.passed()) throw new LynseException(new LynseError.Unavailable("a change from an earlier coordinator leader is still in progress", RETRY_AFTER));
+            if (deadline.passed()) {
+                throw new LynseException(
+                        new LynseError.Unavailable(
+                                "a change from an earlier coordinator leader is still in progress",
+                                RETRY_AFTER));
+            }
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
             } catch (InterruptedException interrupted) {
@@ -116,17 +136,27 @@ public final class LeaseGate {
 
     private static LynseException stopping(InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        return new LynseException(new LynseError.Unavailable("this node is stopping", RETRY_AFTER), interrupted);
+        return new LynseException(
+                new LynseError.Unavailable("this node is stopping", RETRY_AFTER), interrupted);
     }
 
     private void rejectIfSuperseded(LeaseEpoch lease) {
         if (lease.equals(latest)) return;
-        throw new LynseException(new LynseError.Conflict("lease " + lease + " was superseded by lease " + latest + ": another coordinator is the leader"));
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "lease "
+                                + lease
+                                + " was superseded by lease "
+                                + latest
+                                + ": another coordinator is the leader"));
     }
 
     private synchronized void leave(LeaseEpoch lease) {
-        if (lease.equals(latest)) runningChanges--;
-        else runningEarlierChanges--;
+        if (lease.equals(latest)) {
+            runningChanges--;
+        } else {
+            runningEarlierChanges--;
+        }
         notifyAll();
     }
 }

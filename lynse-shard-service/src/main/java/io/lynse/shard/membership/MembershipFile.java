@@ -1,9 +1,11 @@
 package io.lynse.shard.membership;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.model.cluster.Epoch;
 import io.lynse.shard.membership.PersistentState.Assignment;
 import io.lynse.storage.directory.AtomicFile;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -42,7 +44,8 @@ final class MembershipFile {
     /**
      * Returns the stored state, or empty if the file does not exist.
      *
-     * @throws IOException if the file is corrupt, because its epochs cannot be guessed; the message names the file
+     * @throws IOException if the file is corrupt, because its epochs cannot be guessed; the message
+     *     names the file
      */
     Optional<PersistentState> read() throws IOException {
         Optional<byte[]> content = AtomicFile.read(file);
@@ -50,8 +53,12 @@ final class MembershipFile {
     }
 
     private PersistentState parse(byte[] bytes) throws IOException {
-        if (bytes.length < HEADER_BYTES + FIXED_FIELDS_BYTES || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw corrupt("not a membership file");
-        ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
+        if (bytes.length < HEADER_BYTES + FIXED_FIELDS_BYTES
+                || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            throw corrupt("not a membership file");
+        }
+        ByteBuffer in =
+                ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int crc = in.getInt();
         if (crc != crc(in.duplicate())) throw corrupt("checksum mismatch");
         try {
@@ -75,20 +82,35 @@ final class MembershipFile {
         var led = new Epoch(in.getLong());
         int length = in.getInt();
         if (length == 0) return new PersistentState(null, seen, led);
-        if (length < 0 || length > in.remaining()) throw new IllegalArgumentException("invalid address length of " + length + " bytes");
+        if (length < 0 || length > in.remaining()) {
+            throw new IllegalArgumentException("invalid address length of " + length + " bytes");
+        }
         var uri = new byte[length];
         in.get(uri);
         GroupView view = ViewWire.view(io.lynse.wire.v1.GroupView.parseFrom(in));
-        return new PersistentState(new Assignment(view, new String(uri, StandardCharsets.UTF_8)), seen, led);
+        return new PersistentState(
+                new Assignment(view, new String(uri, StandardCharsets.UTF_8)), seen, led);
     }
 
     private static byte[] encode(PersistentState state) {
         Assignment assignment = state.assignment();
-        byte[] uri = assignment == null ? new byte[0] : assignment.uri().getBytes(StandardCharsets.UTF_8);
-        byte[] view = assignment == null ? new byte[0] : ViewWire.message(assignment.view()).toByteArray();
-        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + FIXED_FIELDS_BYTES + uri.length + view.length).order(ByteOrder.LITTLE_ENDIAN);
+        byte[] uri =
+                assignment == null
+                        ? new byte[0]
+                        : assignment.uri().getBytes(StandardCharsets.UTF_8);
+        byte[] view =
+                assignment == null
+                        ? new byte[0]
+                        : ViewWire.message(assignment.view()).toByteArray();
+        ByteBuffer out =
+                ByteBuffer.allocate(HEADER_BYTES + FIXED_FIELDS_BYTES + uri.length + view.length)
+                        .order(ByteOrder.LITTLE_ENDIAN);
         out.position(HEADER_BYTES);
-        out.putLong(state.seenEpoch().value()).putLong(state.ledEpoch().value()).putInt(uri.length).put(uri).put(view);
+        out.putLong(state.seenEpoch().value())
+                .putLong(state.ledEpoch().value())
+                .putInt(uri.length)
+                .put(uri)
+                .put(view);
         out.put(0, MAGIC).putInt(MAGIC.length, crc(out.duplicate().position(HEADER_BYTES)));
         return out.array();
     }
@@ -100,7 +122,11 @@ final class MembershipFile {
     }
 
     private IOException corrupt(String reason) {
-        return new IOException(file + " is corrupt: " + reason + "; without it this node cannot determine which epochs have ended."
-                + " Move the data directory away and let the node be rebuilt");
+        return new IOException(
+                file
+                        + " is corrupt: "
+                        + reason
+                        + "; without it this node cannot determine which epochs have ended."
+                        + " Move the data directory away and let the node be rebuilt");
     }
 }

@@ -7,6 +7,10 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.membership.MembershipPolicy.Report;
 import io.lynse.shard.membership.PersistentState.Assignment;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -16,13 +20,15 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Holds this node's role and epochs, and persists them in the membership file. The replication protocol decides the state of a group member. A standalone node appends under an epoch that it claims itself.
+ * Holds this node's role and epochs, and persists them in the membership file. The replication
+ * protocol decides the state of a group member. A standalone node appends under an epoch that it
+ * claims itself.
  *
- * <p>A standalone append holds the shared side of a lock, and joining a cluster takes the exclusive side. No standalone append can therefore run while the node adopts its first view. This class is thread-safe.
+ * <p>A standalone append holds the shared side of a lock, and joining a cluster takes the exclusive
+ * side. No standalone append can therefore run while the node adopts its first view. This class is
+ * thread-safe.
  */
 public final class NodeMembership {
 
@@ -43,17 +49,22 @@ public final class NodeMembership {
      * Loads the membership of a data directory.
      *
      * @param directory the data directory, which the caller has locked
-     * @param logHasEntries whether anything was ever written here, in which case the file must exist
+     * @param logHasEntries whether anything was ever written here, in which case the file must
+     *     exist
      * @throws IOException if the file is missing or corrupt; the message names the file
      */
-    public static NodeMembership open(Path directory, NodeId self, boolean logHasEntries) throws IOException {
+    public static NodeMembership open(Path directory, NodeId self, boolean logHasEntries)
+            throws IOException {
         var file = new MembershipFile(directory);
         Optional<PersistentState> stored = file.read();
         if (stored.isEmpty() && logHasEntries) {
-            throw new IOException(directory.resolve("membership") + " is missing although the log has entries: restore the file,"
-                    + " or move the data directory away and let the node be rebuilt");
+            throw new IOException(
+                    directory.resolve("membership")
+                            + " is missing although the log has entries: restore the file,"
+                            + " or move the data directory away and let the node be rebuilt");
         }
-        return new NodeMembership(file, RuntimeState.started(self, stored.orElse(PersistentState.NEW)));
+        return new NodeMembership(
+                file, RuntimeState.started(self, stored.orElse(PersistentState.NEW)));
     }
 
     public NodeId self() {
@@ -72,7 +83,8 @@ public final class NodeMembership {
     /**
      * Runs an append as a standalone node. {@code append} must not wait for the entry's result.
      *
-     * @throws LynseException Conflict if this node is a cluster member, whose writes must go through a coordinator
+     * @throws LynseException Conflict if this node is a cluster member, whose writes must go
+     *     through a coordinator
      */
     public <T> T appendStandalone(Function<Epoch, T> append) {
         if (state.leadingEpoch().equals(Epoch.NONE)) claimEpoch();
@@ -86,7 +98,10 @@ public final class NodeMembership {
         }
     }
 
-    /** Stops standalone appends so that the node can adopt its first view. When this method returns, no such append is running, and none starts until joining is aborted or the node restarts. */
+    /**
+     * Stops standalone appends so that the node can adopt its first view. When this method returns,
+     * no such append is running, and none starts until joining is aborted or the node restarts.
+     */
     public void beginJoining() {
         Lock exclusive = appendLock.writeLock();
         exclusive.lock();
@@ -100,7 +115,8 @@ public final class NodeMembership {
     }
 
     /**
-     * Applies a state that the replication protocol decided. The state is on disk when this method returns.
+     * Applies a state that the replication protocol decided. The state is on disk when this method
+     * returns.
      *
      * @throws LynseException Internal if the state cannot be persisted
      */
@@ -126,30 +142,48 @@ public final class NodeMembership {
     /**
      * Verifies that the node is standalone. This is the first check of every direct write.
      *
-     * @throws LynseException Conflict that names a coordinator if this node is a cluster member, or Unavailable while it is joining
+     * @throws LynseException Conflict that names a coordinator if this node is a cluster member, or
+     *     Unavailable while it is joining
      */
     public void requireStandalone() {
         Assignment assignment = state.persistent().assignment();
-        if (assignment == null && joining) throw new LynseException(new LynseError.Unavailable("this node is joining a cluster", Duration.ofSeconds(1)));
+        if (assignment == null && joining) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "this node is joining a cluster", Duration.ofSeconds(1)));
+        }
         if (assignment != null) throw useCoordinatorError("write", assignment);
     }
 
     /**
-     * Checks a read that a client sends directly to this node. On a cluster member the read is marked as unconfirmed.
+     * Checks a read that a client sends directly to this node. On a cluster member the read is
+     * marked as unconfirmed.
      *
-     * @throws LynseException Conflict if the read requires strong consistency and this node is a cluster member
+     * @throws LynseException Conflict if the read requires strong consistency and this node is a
+     *     cluster member
      */
     public void checkDirectRead(ReadContext reading) {
         Assignment assignment = state.persistent().assignment();
         if (assignment == null) return;
-        if (reading.consistency() == ReadContext.Consistency.STRONG) throw useCoordinatorError("read", assignment);
-        reading.unconfirmed("this node serves only its local data of shard group " + assignment.view().group() + ", which may be stale");
+        if (reading.consistency() == ReadContext.Consistency.STRONG) {
+            throw useCoordinatorError("read", assignment);
+        }
+        reading.unconfirmed(
+                "this node serves only its local data of shard group "
+                        + assignment.view().group()
+                        + ", which may be stale");
     }
 
     private static LynseException useCoordinatorError(String operation, Assignment assignment) {
         String coordinatorUri = assignment.view().coordinatorUri();
-        return new LynseException(new LynseError.Conflict("this node is a member of shard group " + assignment.view().group()
-                + " of a cluster: " + operation + " through its coordinator" + (coordinatorUri.isEmpty() ? "" : " at " + coordinatorUri)));
+        return new LynseException(
+                new LynseError.Conflict(
+                        "this node is a member of shard group "
+                                + assignment.view().group()
+                                + " of a cluster: "
+                                + operation
+                                + " through its coordinator"
+                                + (coordinatorUri.isEmpty() ? "" : " at " + coordinatorUri)));
     }
 
     private void adopt(RuntimeState next) {
@@ -170,12 +204,17 @@ public final class NodeMembership {
         try {
             file.write(next.persistent());
         } catch (UncheckedIOException failed) {
-            // The disk may now hold the new state while memory holds the old one. That is safe, because the old state promises less.
-            throw new LynseException(new LynseError.Internal(String.valueOf(failed.getMessage())), failed);
+            // The disk may now hold the new state while memory holds the old one. That is safe,
+            // because the old state promises less.
+            throw new LynseException(
+                    new LynseError.Internal(String.valueOf(failed.getMessage())), failed);
         }
         RuntimeState before = state;
         state = next;
-        if (before.leadingEpoch().equals(next.leadingEpoch()) && MembershipPolicy.role(before) == MembershipPolicy.role(next)) return;
+        if (before.leadingEpoch().equals(next.leadingEpoch())
+                && MembershipPolicy.role(before) == MembershipPolicy.role(next)) {
+            return;
+        }
         log.atInfo()
                 .addKeyValue("role", MembershipPolicy.role(next).text())
                 .addKeyValue("role_before", MembershipPolicy.role(before).text())

@@ -3,6 +3,7 @@ package io.lynse.shard.membership;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,16 +11,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param assignment the node's assignment, or null if it has never joined a cluster
  * @param seenEpoch the highest primary epoch that this node has seen; lower epochs are rejected
- * @param ledEpoch the highest epoch in which this node has written; it is never reused after a restart
+ * @param ledEpoch the highest epoch in which this node has written; it is never reused after a
+ *     restart
  */
 public record PersistentState(@Nullable Assignment assignment, Epoch seenEpoch, Epoch ledEpoch) {
 
     public static final PersistentState NEW = new PersistentState(null, Epoch.NONE, Epoch.NONE);
 
     public PersistentState {
-        if (ledEpoch.compareTo(seenEpoch) > 0) throw new IllegalArgumentException("led epoch " + ledEpoch + " is above the highest seen epoch " + seenEpoch);
+        if (ledEpoch.compareTo(seenEpoch) > 0) {
+            throw new IllegalArgumentException(
+                    "led epoch " + ledEpoch + " is above the highest seen epoch " + seenEpoch);
+        }
         if (assignment != null && assignment.view().primaryEpoch().compareTo(seenEpoch) > 0) {
-            throw new IllegalArgumentException("the view's epoch " + assignment.view().primaryEpoch() + " is above the highest seen epoch " + seenEpoch);
+            throw new IllegalArgumentException(
+                    "the view's epoch "
+                            + assignment.view().primaryEpoch()
+                            + " is above the highest seen epoch "
+                            + seenEpoch);
         }
     }
 
@@ -39,9 +48,17 @@ public record PersistentState(@Nullable Assignment assignment, Epoch seenEpoch, 
             return view.primary().matches(uri, self);
         }
 
-        /** Returns whether the view lists this node in the in-sync set, as the primary or as an active replica. */
+        /**
+         * Returns whether the view lists this node in the in-sync set, as the primary or as an
+         * active replica.
+         */
         public boolean isActive(NodeId self) {
-            return isPrimary(self) || view.replicas().stream().anyMatch(replica -> replica.member().matches(uri, self) && replica.state() == ReplicaState.ACTIVE);
+            return isPrimary(self)
+                    || view.replicas().stream()
+                            .anyMatch(
+                                    replica ->
+                                            replica.member().matches(uri, self)
+                                                    && replica.state() == ReplicaState.ACTIVE);
         }
     }
 }

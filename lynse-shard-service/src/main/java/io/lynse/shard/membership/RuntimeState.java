@@ -6,7 +6,8 @@ import io.lynse.model.cluster.NodeId;
 /**
  * The complete input of a membership decision.
  *
- * @param leadingEpoch the epoch in which this process accepts writes, or {@link Epoch#NONE}; it is not persisted, so a restarted node leads no epoch
+ * @param leadingEpoch the epoch in which this process accepts writes, or {@link Epoch#NONE}; it is
+ *     not persisted, so a restarted node leads no epoch
  */
 public record RuntimeState(NodeId self, PersistentState persistent, Epoch leadingEpoch) {
 

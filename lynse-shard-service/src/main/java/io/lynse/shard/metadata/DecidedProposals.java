@@ -1,15 +1,21 @@
 package io.lynse.shard.metadata;
 
 import com.google.protobuf.ByteString;
+
 import io.lynse.wire.v1.DecidedProposal;
 import io.lynse.wire.v1.ProposeReply;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the replies to the latest proposals. Like the image, the cache depends only on the log, so every owner gives a retried proposal the same reply. The retry cache of Ratis is not enough: it expires after a minute, and loses the entries before a snapshot on restart or snapshot installation.
+ * Caches the replies to the latest proposals. Like the image, the cache depends only on the log, so
+ * every owner gives a retried proposal the same reply. The retry cache of Ratis is not enough: it
+ * expires after a minute, and loses the entries before a snapshot on restart or snapshot
+ * installation.
  *
  * <p>Not thread-safe. Only the thread that applies entries uses it.
  */
@@ -23,7 +29,8 @@ final class DecidedProposals {
     /**
      * Creates an empty cache.
      *
-     * @param capacity the capacity, which must be equal on all owners, so that no owner applies a proposal that another treats as a duplicate
+     * @param capacity the capacity, which must be equal on all owners, so that no owner applies a
+     *     proposal that another treats as a duplicate
      */
     DecidedProposals(int capacity) {
         this.capacity = capacity;
@@ -40,12 +47,21 @@ final class DecidedProposals {
 
     /** Returns the cached replies, oldest first. */
     List<DecidedProposal> all() {
-        return replies.entrySet().stream().map(decided -> DecidedProposal.newBuilder()
-                .setProposerId(decided.getKey().proposer()).setProposalId(decided.getKey().proposal()).setReply(decided.getValue()).build()).toList();
+        return replies.entrySet().stream()
+                .map(
+                        decided ->
+                                DecidedProposal.newBuilder()
+                                        .setProposerId(decided.getKey().proposer())
+                                        .setProposalId(decided.getKey().proposal())
+                                        .setReply(decided.getValue())
+                                        .build())
+                .toList();
     }
 
     void replace(List<DecidedProposal> proposals) {
         replies.clear();
-        for (DecidedProposal proposal : proposals) add(new Key(proposal.getProposerId(), proposal.getProposalId()), proposal.getReply());
+        for (DecidedProposal proposal : proposals) {
+            add(new Key(proposal.getProposerId(), proposal.getProposalId()), proposal.getReply());
+        }
     }
 }

@@ -2,14 +2,19 @@ package io.lynse.shard.metadata;
 
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MetadataRecord;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
-/** The metadata image of this owner and its most recent changes, for watchers. Only the thread that applies Raft entries writes to it. Any thread may read it. */
+/**
+ * The metadata image of this owner and its most recent changes, for watchers. Only the thread that
+ * applies Raft entries writes to it. Any thread may read it.
+ */
 public final class ImageHistory {
 
     /**
@@ -26,7 +31,8 @@ public final class ImageHistory {
         /**
          * An incremental update.
          *
-         * @param records the records of all entries after the requested position, in order; empty if nothing changed before the timeout
+         * @param records the records of all entries after the requested position, in order; empty
+         *     if nothing changed before the timeout
          */
         record Changes(long position, List<MetadataRecord> records) implements Update {
             public Changes {
@@ -34,7 +40,9 @@ public final class ImageHistory {
             }
         }
 
-        /** A full image, sent if the changes are no longer retained or the watcher has no image yet. */
+        /**
+         * A full image, sent if the changes are no longer retained or the watcher has no image yet.
+         */
         record FullImage(long position, ClusterImage image) implements Update {}
     }
 
@@ -91,7 +99,9 @@ public final class ImageHistory {
     }
 
     /**
-     * Waits for an update after a position, which may come from another owner that is further ahead. An entry that changed nothing also counts as an update, because its proposer waits for the image to reach that position.
+     * Waits for an update after a position, which may come from another owner that is further
+     * ahead. An entry that changed nothing also counts as an update, because its proposer waits for
+     * the image to reach that position.
      *
      * @return an update without records if the wait times out
      */
@@ -104,7 +114,9 @@ public final class ImageHistory {
                 left = advanced.awaitNanos(left);
             }
             ClusterImage image = current.image();
-            if (image != null && position < discardedUpTo) return new Update.FullImage(current.position(), image);
+            if (image != null && position < discardedUpTo) {
+                return new Update.FullImage(current.position(), image);
+            }
             var records = new ArrayList<MetadataRecord>();
             for (Change change : changes) {
                 if (change.position() > position) records.addAll(change.records());

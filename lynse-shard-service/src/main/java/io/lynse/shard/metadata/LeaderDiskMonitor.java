@@ -1,15 +1,21 @@
 package io.lynse.shard.metadata;
 
 import io.lynse.wire.v1.Owner;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
+
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transfers Raft leadership when the leader's disk stalls. Ratis commits nothing that is not on the leader's own disk, and the followers keep receiving heartbeats. Without this monitor, nothing would commit until that disk responds. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Transfers Raft leadership when the leader's disk stalls. Ratis commits nothing that is not on the
+ * leader's own disk, and the followers keep receiving heartbeats. Without this monitor, nothing
+ * would commit until that disk responds.
+ */
 final class LeaderDiskMonitor implements AutoCloseable {
 
     static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -20,7 +26,8 @@ final class LeaderDiskMonitor implements AutoCloseable {
     private final OwnerReconfiguration reconfiguration;
     private final Thread thread;
     private volatile boolean closed;
-    private DiskStallDetector stallDetector = DiskStallDetector.INITIAL; // accessed only by the monitor thread
+    // Accessed only by the monitor thread.
+    private DiskStallDetector stallDetector = DiskStallDetector.INITIAL;
 
     LeaderDiskMonitor(RaftServer raft, OwnerReconfiguration reconfiguration) {
         this.raft = raft;
@@ -34,7 +41,9 @@ final class LeaderDiskMonitor implements AutoCloseable {
                 Thread.sleep(POLL_INTERVAL);
                 try {
                     for (RaftGroupId group : raft.getGroupIds()) poll(group);
-                } catch (IOException | RuntimeException transientFailure) { // the Raft group is starting or stopping
+                } catch (IOException
+                        | RuntimeException
+                                transientFailure) { // the Raft group is starting or stopping
                     stallDetector = DiskStallDetector.INITIAL;
                 }
             }
@@ -46,13 +55,23 @@ final class LeaderDiskMonitor implements AutoCloseable {
     private void poll(RaftGroupId group) throws IOException {
         RaftServer.Division division = raft.getDivision(group);
         var raftLog = division.getRaftLog();
-        stallDetector = division.getInfo().isLeader() ? stallDetector.afterPoll(raftLog.getNextIndex() - 1, raftLog.getFlushIndex()) : DiskStallDetector.INITIAL;
+        stallDetector =
+                division.getInfo().isLeader()
+                        ? stallDetector.afterPoll(
+                                raftLog.getNextIndex() - 1, raftLog.getFlushIndex())
+                        : DiskStallDetector.INITIAL;
         if (!stallDetector.isStalled()) return;
         stallDetector = DiskStallDetector.INITIAL;
-        List<Owner> others = MetadataOwner.owners(division).stream().filter(owner -> !owner.getNodeId().equals(raft.getId().toString())).toList();
+        List<Owner> others =
+                MetadataOwner.owners(division).stream()
+                        .filter(owner -> !owner.getNodeId().equals(raft.getId().toString()))
+                        .toList();
         if (others.isEmpty()) return;
-        log.atWarn().addKeyValue("group", group.getUuid()).log("disk is stalled; transferring metadata leadership to another owner");
-        // Raft may not report the result until the disk responds. If this owner is still the leader, the monitor tries again.
+        log.atWarn()
+                .addKeyValue("group", group.getUuid())
+                .log("disk is stalled; transferring metadata leadership to another owner");
+        // Raft may not report the result until the disk responds. If this owner is still the
+        // leader, the monitor tries again.
         var _ = reconfiguration.transferLeadership(group, others);
     }
 

@@ -8,6 +8,10 @@ import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.MissesLeaderReply;
 import io.lynse.wire.v1.MissesLeaderRequest;
 import io.lynse.wire.v1.Owner;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,13 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Starts an election as soon as the Raft leader is known to be down, and keeps the channels to the other owners open.
+ * Starts an election as soon as the Raft leader is known to be down, and keeps the channels to the
+ * other owners open.
  *
- * <p>If the channel to the leader breaks and a new connection is refused, the leader's process is gone. The monitor then asks the other owners whether their connections are refused too, and {@link FastElectionPolicy} decides which owner becomes a candidate. An owner does this at most once per term.
+ * <p>If the channel to the leader breaks and a new connection is refused, the leader's process is
+ * gone. The monitor then asks the other owners whether their connections are refused too, and
+ * {@link FastElectionPolicy} decides which owner becomes a candidate. An owner does this at most
+ * once per term.
  */
 final class LeaderMonitor implements AutoCloseable {
 
@@ -47,7 +53,12 @@ final class LeaderMonitor implements AutoCloseable {
      * @param owners all owners of the group
      * @param logEnd the end of the local log
      */
-    record FollowerState(UUID group, long term, Owner leader, List<Owner> owners, FastElectionPolicy.LogEnd logEnd) {}
+    record FollowerState(
+            UUID group,
+            long term,
+            Owner leader,
+            List<Owner> owners,
+            FastElectionPolicy.LogEnd logEnd) {}
 
     private final String self;
     private final LocalRaft raft;
@@ -80,17 +91,28 @@ final class LeaderMonitor implements AutoCloseable {
 
     private void checkLeader(FollowerState state) {
         boolean reached = false;
-        for (Owner owner : others(state)) { // keep all channels connected, because a candidate needs them immediately
+        // Keep all channels connected, because a candidate needs them immediately.
+        for (Owner owner : others(state)) {
             boolean connected = channels.ensureConnected(owner.getAddress());
             if (owner.equals(state.leader())) reached = connected;
         }
         if (reached || state.term() == lastElectionTerm) return;
         if (!isConnectionRefused(state.leader().getAddress())) return;
         Map<String, FastElectionPolicy.PeerReport> reports = queryPeers(state);
-        switch (FastElectionPolicy.decide(self, state.logEnd(), state.leader().getNodeId(), state.owners().stream().map(Owner::getNodeId).toList(), reports)) {
+        switch (FastElectionPolicy.decide(
+                self,
+                state.logEnd(),
+                state.leader().getNodeId(),
+                state.owners().stream().map(Owner::getNodeId).toList(),
+                reports)) {
             case START_ELECTION -> {
                 lastElectionTerm = state.term();
-                log.atInfo().addKeyValue("leader", state.leader().getNodeId()).addKeyValue("term", state.term()).log("metadata leader refuses connections; starting an election immediately");
+                log.atInfo()
+                        .addKeyValue("leader", state.leader().getNodeId())
+                        .addKeyValue("term", state.term())
+                        .log(
+                                "metadata leader refuses connections; starting an election"
+                                        + " immediately");
                 raft.startElection(state);
             }
             case DEFER_TO_PEER, WAIT -> {}
@@ -101,12 +123,24 @@ final class LeaderMonitor implements AutoCloseable {
         return state.owners().stream().filter(owner -> !owner.getNodeId().equals(self)).toList();
     }
 
-    /** Reports to another owner whether the leader refuses connections from this owner too. Blocks briefly. */
+    /**
+     * Reports to another owner whether the leader refuses connections from this owner too. Blocks
+     * briefly.
+     */
     MissesLeaderReply leaderStatus(MissesLeaderRequest request) {
         var out = MissesLeaderReply.newBuilder();
-        raft.followerState().filter(state -> state.group().toString().equals(request.getGroupId()) && state.term() == request.getTerm()
-                && state.leader().getNodeId().equals(request.getLeaderId()) && isConnectionRefused(state.leader().getAddress()))
-                .ifPresent(state -> out.setMissed(true).setLastTerm(state.logEnd().term()).setLastIndex(state.logEnd().index()));
+        raft.followerState()
+                .filter(
+                        state ->
+                                state.group().toString().equals(request.getGroupId())
+                                        && state.term() == request.getTerm()
+                                        && state.leader().getNodeId().equals(request.getLeaderId())
+                                        && isConnectionRefused(state.leader().getAddress()))
+                .ifPresent(
+                        state ->
+                                out.setMissed(true)
+                                        .setLastTerm(state.logEnd().term())
+                                        .setLastIndex(state.logEnd().index()));
         return out.build();
     }
 
@@ -117,26 +151,48 @@ final class LeaderMonitor implements AutoCloseable {
      */
     static boolean isConnectionRefused(String address) {
         int colon = address.lastIndexOf(':');
-        return TcpProbe.isRefused(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        return TcpProbe.isRefused(
+                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
-    /** Queries the other owners in parallel, so that an unresponsive one does not delay the rest. */
+    /**
+     * Queries the other owners in parallel, so that an unresponsive one does not delay the rest.
+     */
     private Map<String, FastElectionPolicy.PeerReport> queryPeers(FollowerState state) {
-        var request = MissesLeaderRequest.newBuilder().setGroupId(state.group().toString()).setLeaderId(state.leader().getNodeId()).setTerm(state.term()).build();
+        var request =
+                MissesLeaderRequest.newBuilder()
+                        .setGroupId(state.group().toString())
+                        .setLeaderId(state.leader().getNodeId())
+                        .setTerm(state.term())
+                        .build();
         var responses = new HashMap<String, CompletableFuture<MissesLeaderReply>>();
         for (Owner owner : others(state)) {
             if (owner.equals(state.leader())) continue;
             var future = new CompletableFuture<MissesLeaderReply>();
             responses.put(owner.getNodeId(), future);
-            MetadataOwnerGrpc.newStub(channels.channelTo(owner.getAddress())).withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).missesLeader(request, completing(future));
+            MetadataOwnerGrpc.newStub(channels.channelTo(owner.getAddress()))
+                    .withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .missesLeader(request, completing(future));
         }
         var reports = new HashMap<String, FastElectionPolicy.PeerReport>();
-        responses.forEach((owner, future) -> awaitReply(future).ifPresent(
-                response -> reports.put(owner, new FastElectionPolicy.PeerReport(response.getMissed(), new FastElectionPolicy.LogEnd(response.getLastTerm(), response.getLastIndex())))));
+        responses.forEach(
+                (owner, future) ->
+                        awaitReply(future)
+                                .ifPresent(
+                                        response ->
+                                                reports.put(
+                                                        owner,
+                                                        new FastElectionPolicy.PeerReport(
+                                                                response.getMissed(),
+                                                                new FastElectionPolicy.LogEnd(
+                                                                        response.getLastTerm(),
+                                                                        response
+                                                                                .getLastIndex())))));
         return reports;
     }
 
-    private static Optional<MissesLeaderReply> awaitReply(CompletableFuture<MissesLeaderReply> future) {
+    private static Optional<MissesLeaderReply> awaitReply(
+            CompletableFuture<MissesLeaderReply> future) {
         try {
             return Optional.of(future.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException unresponsive) {
@@ -161,7 +217,9 @@ final class LeaderMonitor implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                future.completeExceptionally(Status.INTERNAL.withDescription("no response").asException()); // has no effect if a response arrived
+                // Has no effect if a response arrived.
+                future.completeExceptionally(
+                        Status.INTERNAL.withDescription("no response").asException());
             }
         };
     }

@@ -1,6 +1,7 @@
 package io.lynse.shard.metadata;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.grpc.ManagedChannel;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -20,22 +21,7 @@ import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ReadImageReply;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -57,7 +43,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Raft server for the cluster metadata on this node. It is idle until the node is made a metadata owner, and an owner resumes its role after a restart. Its Raft identity is the node id, so a new disk at an old address is a different owner. */
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * The Raft server for the cluster metadata on this node. It is idle until the node is made a
+ * metadata owner, and an owner resumes its role after a restart. Its Raft identity is the node id,
+ * so a new disk at an old address is a different owner.
+ */
 public final class MetadataOwner implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataOwner.class);
@@ -77,18 +84,25 @@ public final class MetadataOwner implements AutoCloseable {
     private final RemovalDetector removalDetector;
     private final ShutdownOrder shutdownOrder;
 
-    private MetadataOwner(RaftServer raft, SharedPortRpc.Link link, ImageHistory history, PendingProposals pendingProposals, Function<String, ManagedChannel> connect) {
+    private MetadataOwner(
+            RaftServer raft,
+            SharedPortRpc.Link link,
+            ImageHistory history,
+            PendingProposals pendingProposals,
+            Function<String, ManagedChannel> connect) {
         this.raft = raft;
         this.inbound = link.inbound();
         this.history = history;
         this.pendingProposals = pendingProposals;
         this.channels = link.channels();
         this.commitNotifier = link.commitNotifier();
-        this.leaderMonitor = new LeaderMonitor(raft.getId().toString(), new KnownLeader(raft), channels);
+        this.leaderMonitor =
+                new LeaderMonitor(raft.getId().toString(), new KnownLeader(raft), channels);
         var peers = new OwnerPeers(connect);
         this.removalDetector = new RemovalDetector(peers);
         this.shutdownOrder = new ShutdownOrder(peers);
-        this.reconfiguration = new OwnerReconfiguration(raft, self, callIds, this::confirmRead, this::describe);
+        this.reconfiguration =
+                new OwnerReconfiguration(raft, self, callIds, this::confirmRead, this::describe);
         this.diskMonitor = new LeaderDiskMonitor(raft, reconfiguration);
     }
 
@@ -101,28 +115,50 @@ public final class MetadataOwner implements AutoCloseable {
      * @throws IllegalStateException if the Raft log is corrupt
      */
     public static MetadataOwner start(
-            Path directory, NodeId node, OwnerSettings settings, Function<String, ManagedChannel> connect) throws IOException {
+            Path directory,
+            NodeId node,
+            OwnerSettings settings,
+            Function<String, ManagedChannel> connect)
+            throws IOException {
         Files.createDirectories(directory);
         var properties = settings.properties(directory);
         RaftLogRecovery.recover(directory);
-        SnapshotGapRepair.repair(directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
+        SnapshotGapRepair.repair(
+                directory, RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties));
         RaftConfigKeys.Rpc.setType(properties, new SharedPortRpc());
-        var link = new SharedPortRpc.Link(new RaftInbound(), new OwnerChannels(connect, System::nanoTime), new CommitNotifier());
+        var link =
+                new SharedPortRpc.Link(
+                        new RaftInbound(),
+                        new OwnerChannels(connect, System::nanoTime),
+                        new CommitNotifier());
         var history = new ImageHistory(RETAINED_CHANGES);
         var pendingProposals = new PendingProposals();
-        RaftServer raft = RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(node.value()))
-                .setStateMachineRegistry(_ -> new MetadataStateMachine(history, pendingProposals::markAppended))
-                .setProperties(properties)
-                .setParameters(link.asParameters())
-                .build();
+        RaftServer raft =
+                RaftServer.newBuilder()
+                        .setServerId(RaftPeerId.valueOf(node.value()))
+                        .setStateMachineRegistry(
+                                _ ->
+                                        new MetadataStateMachine(
+                                                history, pendingProposals::markAppended))
+                        .setProperties(properties)
+                        .setParameters(link.asParameters())
+                        .build();
         raft.start();
         var owner = new MetadataOwner(raft, link, history, pendingProposals, connect);
-        owner.group().ifPresent(group -> log.atInfo().addKeyValue("group", group.getUuid()).log("resuming as a metadata owner"));
+        owner.group()
+                .ifPresent(
+                        group ->
+                                log.atInfo()
+                                        .addKeyValue("group", group.getUuid())
+                                        .log("resuming as a metadata owner"));
         return owner;
     }
 
-    /** Returns whether Raft has stopped unexpectedly on this owner. The node must then be restarted, because the group would silently continue without it. Raft stopping on a removed owner is expected and does not count. */
+    /**
+     * Returns whether Raft has stopped unexpectedly on this owner. The node must then be restarted,
+     * because the group would silently continue without it. Raft stopping on a removed owner is
+     * expected and does not count.
+     */
     public boolean hasFailed() {
         OwnerReport report = describe();
         if (!report.getClosed() || isRemoved(report)) return false;
@@ -130,22 +166,37 @@ public final class MetadataOwner implements AutoCloseable {
         return true;
     }
 
-    /** Returns whether this node has been removed from the owners, according to its own configuration or to another owner. */
+    /**
+     * Returns whether this node has been removed from the owners, according to its own
+     * configuration or to another owner.
+     */
     private boolean isRemoved(OwnerReport report) {
-        return removalDetector.removed() || report.getOwnersCount() > 0 && report.getOwnersList().stream().noneMatch(owner -> owner.getNodeId().equals(report.getNodeId()));
+        return removalDetector.removed()
+                || report.getOwnersCount() > 0
+                        && report.getOwnersList().stream()
+                                .noneMatch(owner -> owner.getNodeId().equals(report.getNodeId()));
     }
 
     /**
-     * Waits before shutdown until the other owners, if there are any, can continue without this node.
+     * Waits before shutdown until the other owners, if there are any, can continue without this
+     * node.
      *
-     * @param shouldAbort returns true if waiting is pointless because nothing needs the owners any more
+     * @param shouldAbort returns true if waiting is pointless because nothing needs the owners any
+     *     more
      */
     public void awaitTurnToLeave(Deadline deadline, BooleanSupplier shouldAbort) {
         OwnerReport report = describe();
-        if (report.getOwnersCount() > 1 && !report.getClosed() && !isRemoved(report)) shutdownOrder.await(this::describe, () -> deadline.passed() || shouldAbort.getAsBoolean());
+        if (report.getOwnersCount() > 1 && !report.getClosed() && !isRemoved(report)) {
+            shutdownOrder.await(
+                    this::describe, () -> deadline.passed() || shouldAbort.getAsBoolean());
+        }
     }
 
-    /** Transfers Raft leadership if this owner is the leader. Call this before the node closes its port. Otherwise the node would remain the leader until the process exits, and nothing could commit in the meantime. */
+    /**
+     * Transfers Raft leadership if this owner is the leader. Call this before the node closes its
+     * port. Otherwise the node would remain the leader until the process exits, and nothing could
+     * commit in the meantime.
+     */
     public void transferLeadership(Duration timeout) {
         shutdownOrder.markStopping();
         OwnerReport report = describe();
@@ -153,9 +204,14 @@ public final class MetadataOwner implements AutoCloseable {
         List<Owner> successors = shutdownOrder.successors(report);
         if (successors.isEmpty()) return;
         try {
-            reconfiguration.transferLeadership(ownGroup(), successors).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            reconfiguration
+                    .transferLeadership(ownGroup(), successors)
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | LynseException failure) {
-            log.atWarn().addKeyValue("heirs", successors.stream().map(Owner::getNodeId).toList()).addKeyValue("reason", failure.toString()).log("stopping while still the metadata leader; leadership transfer failed");
+            log.atWarn()
+                    .addKeyValue("heirs", successors.stream().map(Owner::getNodeId).toList())
+                    .addKeyValue("reason", failure.toString())
+                    .log("stopping while still the metadata leader; leadership transfer failed");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -185,11 +241,14 @@ public final class MetadataOwner implements AutoCloseable {
     /**
      * Verifies that this node is an owner with a known leader.
      *
-     * @throws LynseException Unavailable if it is not, because its image could then be arbitrarily stale
+     * @throws LynseException Unavailable if it is not, because its image could then be arbitrarily
+     *     stale
      */
     public void requireLeader() {
         RaftServer.Division division = division();
-        boolean hasLeader = division.getInfo().getLeaderId() != null && division.getRaftConf().getPeer(raft.getId()) != null;
+        boolean hasLeader =
+                division.getInfo().getLeaderId() != null
+                        && division.getRaftConf().getPeer(raft.getId()) != null;
         if (!hasLeader) throw unavailable("this metadata owner has no contact with a leader");
     }
 
@@ -202,33 +261,55 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private RaftGroupId ownGroup() {
-        return group().orElseThrow(() -> unavailable("node " + raft.getId() + " does not store the cluster metadata"));
+        return group().orElseThrow(
+                        () ->
+                                unavailable(
+                                        "node "
+                                                + raft.getId()
+                                                + " does not store the cluster metadata"));
     }
 
     /**
-     * Proposes an entry to the Raft group. The same proposer and proposal id are applied only once, on whichever owner they arrive.
+     * Proposes an entry to the Raft group. The same proposer and proposal id are applied only once,
+     * on whichever owner they arrive.
      *
      * @param proposer 16 bytes
-     * @return a future that fails with Unavailable if this attempt can never commit, or with OutcomeUnknown if it still may
+     * @return a future that fails with Unavailable if this attempt can never commit, or with
+     *     OutcomeUnknown if it still may
      */
-    public CompletableFuture<ProposalResult> propose(byte[] proposer, long proposal, OwnerEntry entry) {
-        RaftClientRequest request = request(RaftClientRequest.writeRequestType())
-                .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(proposer)))
-                .setCallId(proposal)
-                .setMessage(Message.valueOf(MetadataStateMachine.toRatisBytes(entry.toByteString())))
-                .build();
+    public CompletableFuture<ProposalResult> propose(
+            byte[] proposer, long proposal, OwnerEntry entry) {
+        RaftClientRequest request =
+                request(RaftClientRequest.writeRequestType())
+                        .setClientId(ClientId.valueOf(UnsafeByteOperations.unsafeWrap(proposer)))
+                        .setCallId(proposal)
+                        .setMessage(
+                                Message.valueOf(
+                                        MetadataStateMachine.toRatisBytes(entry.toByteString())))
+                        .build();
         pendingProposals.begin(request);
-        return submit(request).handle((reply, failure) -> {
-            boolean appended = pendingProposals.end(request);
-            if (reply != null && reply.isSuccess()) {
-                commitNotifier.notifyCommitted(reply.getLogIndex());
-                return new ProposalResult.Committed(parseReply(reply));
-            }
-            RaftPeer leader = reply == null || reply.getNotLeaderException() == null ? null : reply.getNotLeaderException().getSuggestedLeader();
-            if (leader != null && !appended) return new ProposalResult.NotLeader(owner(leader));
-            String reason = "the metadata owners did not commit the change: " + cause(reply, failure);
-            throw appended ? new LynseException(new LynseError.OutcomeUnknown(reason)) : unavailable(reason);
-        });
+        return submit(request)
+                .handle(
+                        (reply, failure) -> {
+                            boolean appended = pendingProposals.end(request);
+                            if (reply != null && reply.isSuccess()) {
+                                commitNotifier.notifyCommitted(reply.getLogIndex());
+                                return new ProposalResult.Committed(parseReply(reply));
+                            }
+                            RaftPeer leader =
+                                    reply == null || reply.getNotLeaderException() == null
+                                            ? null
+                                            : reply.getNotLeaderException().getSuggestedLeader();
+                            if (leader != null && !appended) {
+                                return new ProposalResult.NotLeader(owner(leader));
+                            }
+                            String reason =
+                                    "the metadata owners did not commit the change: "
+                                            + cause(reply, failure);
+                            throw appended
+                                    ? new LynseException(new LynseError.OutcomeUnknown(reason))
+                                    : unavailable(reason);
+                        });
     }
 
     private static ProposeReply parseReply(RaftClientReply reply) {
@@ -240,7 +321,8 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /**
-     * Reads the image linearizably: it includes every change that was acknowledged before this call.
+     * Reads the image linearizably: it includes every change that was acknowledged before this
+     * call.
      *
      * @return a future that fails with Unavailable if a quorum does not confirm the read in time
      */
@@ -249,14 +331,25 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private CompletableFuture<ImageHistory.PositionedImage> confirmRead() {
-        // A single owner would otherwise confirm the state of its last snapshot before it has replayed the log after it.
+        // A single owner would otherwise confirm the state of its last snapshot before it has
+        // replayed the log after it.
         DivisionInfo info = division().getInfo();
-        if (info.isLeader() && !info.isLeaderReady()) throw unavailable("this metadata owner was just elected leader and is not ready yet");
-        RaftClientRequest request = request(RaftClientRequest.readRequestType()).setClientId(self).setCallId(callIds.incrementAndGet()).build();
-        return submit(request).handle((reply, failure) -> {
-            if (reply != null && reply.isSuccess()) return history.current();
-            throw unavailable("the metadata owners cannot confirm the read: " + cause(reply, failure));
-        });
+        if (info.isLeader() && !info.isLeaderReady()) {
+            throw unavailable("this metadata owner was just elected leader and is not ready yet");
+        }
+        RaftClientRequest request =
+                request(RaftClientRequest.readRequestType())
+                        .setClientId(self)
+                        .setCallId(callIds.incrementAndGet())
+                        .build();
+        return submit(request)
+                .handle(
+                        (reply, failure) -> {
+                            if (reply != null && reply.isSuccess()) return history.current();
+                            throw unavailable(
+                                    "the metadata owners cannot confirm the read: "
+                                            + cause(reply, failure));
+                        });
     }
 
     /** Returns the local image without contacting other owners. It may be stale. */
@@ -265,7 +358,11 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private RaftClientRequest.Builder request(RaftClientRequest.Type type) {
-        return RaftClientRequest.newBuilder().setServerId(raft.getId()).setGroupId(ownGroup()).setType(type).setMessage(Message.EMPTY);
+        return RaftClientRequest.newBuilder()
+                .setServerId(raft.getId())
+                .setGroupId(ownGroup())
+                .setType(type)
+                .setMessage(Message.EMPTY);
     }
 
     private CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
@@ -278,12 +375,21 @@ public final class MetadataOwner implements AutoCloseable {
 
     /** Returns a one-line cause for callers, because Ratis messages span many lines. */
     private static String cause(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
-        Throwable thrown = reply != null ? reply.getException() : failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable thrown =
+                reply != null
+                        ? reply.getException()
+                        : failure instanceof CompletionException && failure.getCause() != null
+                                ? failure.getCause()
+                                : failure;
         return switch (thrown) {
             case NotLeaderException _ -> "there is no leader";
             case LeaderNotReadyException _ -> "the leader is not ready yet";
             case null -> "unknown cause";
-            default -> String.valueOf(thrown.getMessage()).lines().findFirst().orElseGet(thrown::toString);
+            default ->
+                    String.valueOf(thrown.getMessage())
+                            .lines()
+                            .findFirst()
+                            .orElseGet(thrown::toString);
         };
     }
 
@@ -293,7 +399,10 @@ public final class MetadataOwner implements AutoCloseable {
 
     /** Returns this node's status as a metadata owner. */
     public OwnerReport describe() {
-        var out = OwnerReport.newBuilder().setNodeId(raft.getId().toString()).setDeparture(shutdownOrder.state());
+        var out =
+                OwnerReport.newBuilder()
+                        .setNodeId(raft.getId().toString())
+                        .setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);
         if (group == null) return out.build();
         out.setGroupId(group.getUuid().toString());
@@ -311,19 +420,31 @@ public final class MetadataOwner implements AutoCloseable {
             List<Owner> owners = owners(division);
             out.addAllOwners(owners);
             RaftPeerId leader = info.getLeaderId();
-            owners.stream().filter(owner -> leader != null && owner.getNodeId().equals(leader.toString())).findFirst().ifPresent(out::setLeader);
-        } catch (IOException | RuntimeException notYet) { // there is no role between the opening of the port and the start of Raft
+            owners.stream()
+                    .filter(owner -> leader != null && owner.getNodeId().equals(leader.toString()))
+                    .findFirst()
+                    .ifPresent(out::setLeader);
+        } catch (IOException
+                | RuntimeException
+                        notYet) { // there is no role between the opening of the port and the start
+            // of Raft
             out.setRole("").setClosed(raft.getLifeCycleState().isClosingOrClosed());
         }
         return out.build();
     }
 
     static List<Owner> owners(RaftServer.Division division) {
-        return ReconfigurationSteps.sorted(division.getRaftConf().getCurrentPeers().stream().map(MetadataOwner::owner).toList());
+        return ReconfigurationSteps.sorted(
+                division.getRaftConf().getCurrentPeers().stream()
+                        .map(MetadataOwner::owner)
+                        .toList());
     }
 
     static Owner owner(RaftPeer peer) {
-        return Owner.newBuilder().setNodeId(peer.getId().toString()).setAddress(peer.getAddress()).build();
+        return Owner.newBuilder()
+                .setNodeId(peer.getId().toString())
+                .setAddress(peer.getAddress())
+                .build();
     }
 
     static List<RaftPeer> peers(List<Owner> owners) {
@@ -331,43 +452,100 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     private static RaftPeer peer(Owner owner) {
-        return RaftPeer.newBuilder().setId(owner.getNodeId()).setAddress(owner.getAddress()).build();
+        return RaftPeer.newBuilder()
+                .setId(owner.getNodeId())
+                .setAddress(owner.getAddress())
+                .build();
     }
 
     /**
-     * Makes this node an owner in a Raft group, or prepares a removed owner to be added again. Calls are serialized, because a node has only one group. The data of a group that the node has left is deleted when the node forms another group.
+     * Makes this node an owner in a Raft group, or prepares a removed owner to be added again.
+     * Calls are serialized, because a node has only one group. The data of a group that the node
+     * has left is deleted when the node forms another group.
      *
-     * @param owners the founding owners, including this node; empty if the group exists and will add this node
+     * @param owners the founding owners, including this node; empty if the group exists and will
+     *     add this node
      * @throws LynseException Conflict if the node belongs to another group
      */
     public synchronized OwnerReport join(UUID id, List<Owner> owners) {
         var requestedGroup = RaftGroupId.valueOf(id);
         RaftGroupId currentGroup = group().orElse(null);
-        if (requestedGroup.equals(currentGroup)) return restartGroupIfNeeded(requestedGroup, owners);
+        if (requestedGroup.equals(currentGroup)) {
+            return restartGroupIfNeeded(requestedGroup, owners);
+        }
         if (currentGroup != null && !(!owners.isEmpty() && isRemoved(describe()))) {
-            throw new LynseException(new LynseError.Conflict("node " + raft.getId() + " stores the metadata of Raft group " + currentGroup.getUuid() + ", not of " + id));
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "node "
+                                    + raft.getId()
+                                    + " stores the metadata of Raft group "
+                                    + currentGroup.getUuid()
+                                    + ", not of "
+                                    + id));
         }
-        if (!owners.isEmpty() && owners.stream().noneMatch(owner -> owner.getNodeId().equals(raft.getId().toString()))) {
-            throw new LynseException(LynseError.invalid("owners", "node " + raft.getId() + " is not among the founding owners of the group"));
+        if (!owners.isEmpty()
+                && owners.stream()
+                        .noneMatch(owner -> owner.getNodeId().equals(raft.getId().toString()))) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "owners",
+                            "node "
+                                    + raft.getId()
+                                    + " is not among the founding owners of the group"));
         }
-        if (currentGroup != null) manage(GroupManagementRequest.newRemove(self, raft.getId(), callIds.incrementAndGet(), currentGroup, true, false));
-        manage(GroupManagementRequest.newAdd(self, raft.getId(), callIds.incrementAndGet(), RaftGroup.valueOf(requestedGroup, peers(owners)), true));
+        if (currentGroup != null) {
+            manage(
+                    GroupManagementRequest.newRemove(
+                            self,
+                            raft.getId(),
+                            callIds.incrementAndGet(),
+                            currentGroup,
+                            true,
+                            false));
+        }
+        manage(
+                GroupManagementRequest.newAdd(
+                        self,
+                        raft.getId(),
+                        callIds.incrementAndGet(),
+                        RaftGroup.valueOf(requestedGroup, peers(owners)),
+                        true));
         removalDetector.reset();
-        log.atInfo().addKeyValue("group", id).addKeyValue("owners", owners.size()).log("this node became a metadata owner");
+        log.atInfo()
+                .addKeyValue("group", id)
+                .addKeyValue("owners", owners.size())
+                .log("this node became a metadata owner");
         return describe();
     }
 
-    /** Restarts the Raft group on this node if needed, without restarting the node. Ratis shuts down the division of a removed owner, which then responds to no one. Ratis also keeps the peers of a new group only in memory until it has a leader, so a node that was stopped before that needs the list again. */
+    /**
+     * Restarts the Raft group on this node if needed, without restarting the node. Ratis shuts down
+     * the division of a removed owner, which then responds to no one. Ratis also keeps the peers of
+     * a new group only in memory until it has a leader, so a node that was stopped before that
+     * needs the list again.
+     */
     private OwnerReport restartGroupIfNeeded(RaftGroupId group, List<Owner> owners) {
         OwnerReport report = describe();
-        boolean lostPeers = !owners.isEmpty() && report.getOwnersCount() == 0 && !report.getRole().isEmpty();
+        boolean lostPeers =
+                !owners.isEmpty() && report.getOwnersCount() == 0 && !report.getRole().isEmpty();
         if (!lostPeers && (!report.getClosed() || !isRemoved(report))) return report;
-        manage(GroupManagementRequest.newRemove(self, raft.getId(), callIds.incrementAndGet(), group, false, false));
-        manage(GroupManagementRequest.newAdd(self, raft.getId(), callIds.incrementAndGet(), RaftGroup.valueOf(group, peers(lostPeers ? owners : List.of())), false));
+        manage(
+                GroupManagementRequest.newRemove(
+                        self, raft.getId(), callIds.incrementAndGet(), group, false, false));
+        manage(
+                GroupManagementRequest.newAdd(
+                        self,
+                        raft.getId(),
+                        callIds.incrementAndGet(),
+                        RaftGroup.valueOf(group, peers(lostPeers ? owners : List.of())),
+                        false));
         removalDetector.reset();
-        log.atInfo().addKeyValue("group", group.getUuid()).log(lostPeers
-                ? "restored the list of metadata owners on this node"
-                : "waiting to be added as a metadata owner again");
+        log.atInfo()
+                .addKeyValue("group", group.getUuid())
+                .log(
+                        lostPeers
+                                ? "restored the list of metadata owners on this node"
+                                : "waiting to be added as a metadata owner again");
         return describe();
     }
 
@@ -381,7 +559,8 @@ public final class MetadataOwner implements AutoCloseable {
     }
 
     /** Changes the set of owners. See {@link OwnerReconfiguration#change}. */
-    public CompletableFuture<OwnerReconfiguration.Progress> changeOwners(List<Owner> expected, List<Owner> target, @Nullable LeaseEpoch lease) {
+    public CompletableFuture<OwnerReconfiguration.Progress> changeOwners(
+            List<Owner> expected, List<Owner> target, @Nullable LeaseEpoch lease) {
         return reconfiguration.change(ownGroup(), expected, target, lease);
     }
 

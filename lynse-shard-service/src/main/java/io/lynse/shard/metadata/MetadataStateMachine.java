@@ -1,6 +1,7 @@
 package io.lynse.shard.metadata;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.error.LynseError;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Decision;
@@ -13,16 +14,7 @@ import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.OwnerSnapshot;
 import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ReadImageReply;
-import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -46,7 +38,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Raft state machine of the cluster metadata. It applies committed entries in order, using {@link Decision#decide}. An entry that this version cannot read stops the Raft group on this node, because an owner that skipped it would diverge from the others. */
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The Raft state machine of the cluster metadata. It applies committed entries in order, using
+ * {@link Decision#decide}. An entry that this version cannot read stops the Raft group on this
+ * node, because an owner that skipped it would diverge from the others.
+ */
 final class MetadataStateMachine extends BaseStateMachine {
 
     private static final Logger log = LoggerFactory.getLogger(MetadataStateMachine.class);
@@ -61,7 +68,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     /**
      * Creates the state machine.
      *
-     * @param onAppend called just before a proposal is appended to the leader's log, after which its outcome is in doubt
+     * @param onAppend called just before a proposal is appended to the leader's log, after which
+     *     its outcome is in doubt
      */
     MetadataStateMachine(ImageHistory history, Consumer<RaftClientRequest> onAppend) {
         this.history = history;
@@ -69,13 +77,19 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     @Override
-    public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
-        getLifeCycle().startAndTransition(() -> {
-            super.initialize(server, group, raftStorage);
-            storage.init(raftStorage);
-            history.replace(0, null); // the group may have run here before, and its log is replayed from the start
-            load();
-        }, IOException.class);
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage)
+            throws IOException {
+        getLifeCycle()
+                .startAndTransition(
+                        () -> {
+                            super.initialize(server, group, raftStorage);
+                            storage.init(raftStorage);
+                            // The group may have run here before, and its log is replayed from the
+                            // start.
+                            history.replace(0, null);
+                            load();
+                        },
+                        IOException.class);
     }
 
     @Override
@@ -101,20 +115,30 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         SingleFileSnapshotInfo snapshot = storage.getLatestSnapshot();
         if (snapshot == null) return;
-        OwnerSnapshot state = OwnerSnapshot.parseFrom(Files.readAllBytes(snapshot.getFile().getPath()));
+        OwnerSnapshot state =
+                OwnerSnapshot.parseFrom(Files.readAllBytes(snapshot.getFile().getPath()));
         decided.replace(state.getDecidedList());
-        history.replace(state.getPosition(), state.hasImage() ? ImageWire.image(state.getImage()) : null);
+        history.replace(
+                state.getPosition(), state.hasImage() ? ImageWire.image(state.getImage()) : null);
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
-    /** Writes a temporary file, fsyncs it and renames it. A partial file under the final name would prevent the group from ever starting. */
+    /**
+     * Writes a temporary file, fsyncs it and renames it. A partial file under the final name would
+     * prevent the group from ever starting.
+     */
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
         OwnerSnapshot state = snapshot(history.current());
         Path file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
         Path temporary = file.resolveSibling(file.getFileName() + ".aside");
-        try (var channel = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+        try (var channel =
+                FileChannel.open(
+                        temporary,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE)) {
             state.writeTo(Channels.newOutputStream(channel));
             channel.force(true);
         }
@@ -129,7 +153,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private OwnerSnapshot snapshot(ImageHistory.PositionedImage current) {
-        var out = OwnerSnapshot.newBuilder().setPosition(current.position()).addAllDecided(decided.all());
+        var out =
+                OwnerSnapshot.newBuilder()
+                        .setPosition(current.position())
+                        .addAllDecided(decided.all());
         if (current.image() != null) out.setImage(ImageWire.image(current.image()));
         return out.build();
     }
@@ -154,22 +181,37 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             reply = applyOnce(position, entry.getStateMachineLogEntry());
         } catch (InvalidProtocolBufferException | IllegalArgumentException unreadable) {
-            log.atError().addKeyValue("position", position).setCause(unreadable).log("cannot read a metadata log entry; stopping this metadata owner");
-            throw new IllegalStateException("metadata log entry " + position + " cannot be read by this version", unreadable);
+            log.atError()
+                    .addKeyValue("position", position)
+                    .setCause(unreadable)
+                    .log("cannot read a metadata log entry; stopping this metadata owner");
+            throw new IllegalStateException(
+                    "metadata log entry " + position + " cannot be read by this version",
+                    unreadable);
         }
         updateLastAppliedTermIndex(entry.getTerm(), position);
-        return CompletableFuture.completedFuture(Message.valueOf(toRatisBytes(reply.toByteString())));
+        return CompletableFuture.completedFuture(
+                Message.valueOf(toRatisBytes(reply.toByteString())));
     }
 
-    /** Applies an entry unless it is a duplicate. A proposal that was sent to two owners can be in the log twice. */
-    private ProposeReply applyOnce(long position, StateMachineLogEntryProto entry) throws InvalidProtocolBufferException {
-        var proposal = new DecidedProposals.Key(com.google.protobuf.ByteString.copyFrom(entry.getClientId().asReadOnlyByteBuffer()), entry.getCallId());
+    /**
+     * Applies an entry unless it is a duplicate. A proposal that was sent to two owners can be in
+     * the log twice.
+     */
+    private ProposeReply applyOnce(long position, StateMachineLogEntryProto entry)
+            throws InvalidProtocolBufferException {
+        var proposal =
+                new DecidedProposals.Key(
+                        com.google.protobuf.ByteString.copyFrom(
+                                entry.getClientId().asReadOnlyByteBuffer()),
+                        entry.getCallId());
         ProposeReply cached = decided.replyTo(proposal);
         if (cached != null) {
             history.advance(position, history.current().image(), List.of());
             return cached;
         }
-        ProposeReply reply = apply(position, OwnerEntry.parseFrom(entry.getLogData().asReadOnlyByteBuffer()));
+        ProposeReply reply =
+                apply(position, OwnerEntry.parseFrom(entry.getLogData().asReadOnlyByteBuffer()));
         decided.add(proposal, reply);
         return reply;
     }
@@ -183,10 +225,15 @@ final class MetadataStateMachine extends BaseStateMachine {
                 yield accepted(position, formed, List.of());
             }
             case COMMAND -> {
-                if (image == null) yield rejected(position, 0, new LynseError.NotFound("cluster", "not formed yet"));
+                if (image == null) {
+                    yield rejected(
+                            position, 0, new LynseError.NotFound("cluster", "not formed yet"));
+                }
                 yield decide(position, image, entry);
             }
-            case KIND_NOT_SET -> throw new IllegalArgumentException("unknown entry kind, probably written by a newer version");
+            case KIND_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "unknown entry kind, probably written by a newer version");
         };
     }
 
@@ -205,15 +252,27 @@ final class MetadataStateMachine extends BaseStateMachine {
         };
     }
 
-    private static ProposeReply accepted(long position, ClusterImage image, List<MetadataRecord> records) {
-        return ProposeReply.newBuilder().setPosition(position).setMetaEpoch(image.metaEpoch()).setAccepted(ChangeWire.changes(records)).build();
+    private static ProposeReply accepted(
+            long position, ClusterImage image, List<MetadataRecord> records) {
+        return ProposeReply.newBuilder()
+                .setPosition(position)
+                .setMetaEpoch(image.metaEpoch())
+                .setAccepted(ChangeWire.changes(records))
+                .build();
     }
 
     private static ProposeReply rejected(long position, long metaEpoch, LynseError error) {
-        return ProposeReply.newBuilder().setPosition(position).setMetaEpoch(metaEpoch).setRefused(ErrorWire.detail(error)).build();
+        return ProposeReply.newBuilder()
+                .setPosition(position)
+                .setMetaEpoch(metaEpoch)
+                .setRefused(ErrorWire.detail(error))
+                .build();
     }
 
-    /** Returns nothing. The query only makes Raft confirm the read, and the caller then takes the image from the history. */
+    /**
+     * Returns nothing. The query only makes Raft confirm the read, and the caller then takes the
+     * image from the history.
+     */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -221,7 +280,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyServerShutdown(@Nullable RoleInfoProto role, boolean allServer) {
-        log.atInfo().addKeyValue("whole_server", allServer).log("metadata Raft server stopped on this node");
+        log.atInfo()
+                .addKeyValue("whole_server", allServer)
+                .log("metadata Raft server stopped on this node");
     }
 
     static ByteString toRatisBytes(com.google.protobuf.ByteString bytes) {

@@ -6,6 +6,7 @@ import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.Owner;
 import io.lynse.wire.v1.OwnerReport;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,8 +36,10 @@ record OwnerPeers(Function<String, ManagedChannel> connect) {
     private Optional<OwnerReport> query(Owner owner) {
         ManagedChannel channel = connect.apply(owner.getAddress());
         try {
-            return Optional.of(MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .describe(DescribeOwnerRequest.getDefaultInstance()));
+            return Optional.of(
+                    MetadataOwnerGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                            .describe(DescribeOwnerRequest.getDefaultInstance()));
         } catch (StatusRuntimeException unresponsive) {
             return Optional.empty();
         } finally {

@@ -1,12 +1,17 @@
 package io.lynse.shard.metadata;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks which of this node's pending proposals were appended to its log. An appended proposal may still commit, whatever Raft returns now and even after this node loses leadership. A proposal that was not appended never commits. */
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Tracks which of this node's pending proposals were appended to its log. An appended proposal may
+ * still commit, whatever Raft returns now and even after this node loses leadership. A proposal
+ * that was not appended never commits.
+ */
 final class PendingProposals {
 
     private record Key(ClientId proposer, long proposal) {}
@@ -21,18 +26,27 @@ final class PendingProposals {
     private final Map<Key, Pending> pending = new ConcurrentHashMap<>();
 
     void begin(RaftClientRequest request) {
-        pending.merge(key(request), new Pending(1, false), (existing, _) -> new Pending(existing.waiters() + 1, existing.appended()));
+        pending.merge(
+                key(request),
+                new Pending(1, false),
+                (existing, _) -> new Pending(existing.waiters() + 1, existing.appended()));
     }
 
     void markAppended(RaftClientRequest request) {
-        pending.computeIfPresent(key(request), (_, existing) -> new Pending(existing.waiters(), true));
+        pending.computeIfPresent(
+                key(request), (_, existing) -> new Pending(existing.waiters(), true));
     }
 
     /** Removes one waiter, and returns whether the proposal was appended to the log. */
     boolean end(RaftClientRequest request) {
         Key key = key(request);
         @Nullable Pending existing = pending.get(key);
-        pending.computeIfPresent(key, (_, current) -> current.waiters() == 1 ? null : new Pending(current.waiters() - 1, current.appended()));
+        pending.computeIfPresent(
+                key,
+                (_, current) ->
+                        current.waiters() == 1
+                                ? null
+                                : new Pending(current.waiters() - 1, current.appended()));
         return existing != null && existing.appended();
     }
 

@@ -14,9 +14,9 @@ import java.util.zip.CRC32C;
  * zeros        preallocated space, possibly none
  * </pre>
  *
- * @param entries    the number of valid entries at the start of the file
+ * @param entries the number of valid entries at the start of the file
  * @param validBytes the length of the header and those entries; 0 if the header is invalid
- * @param tail       what follows those bytes
+ * @param tail what follows those bytes
  */
 record RaftSegment(int entries, int validBytes, Tail tail) {
 
@@ -33,16 +33,21 @@ record RaftSegment(int entries, int validBytes, Tail tail) {
     private static final int LENGTH_BYTES_MAX = 5;
     private static final int INVALID = -1;
 
-    /** The protobuf tag of the term, which is the first field of every entry that a leader appends. */
+    /**
+     * The protobuf tag of the term, which is the first field of every entry that a leader appends.
+     */
     private static final byte TERM_TAG = 0x08;
 
     static RaftSegment scan(byte[] file) {
-        if (!Arrays.equals(file, 0, Math.min(file.length, HEADER.length), HEADER, 0, HEADER.length)) {
+        if (!Arrays.equals(
+                file, 0, Math.min(file.length, HEADER.length), HEADER, 0, HEADER.length)) {
             return new RaftSegment(0, 0, tail(file, 0));
         }
         int entries = 0;
         int position = HEADER.length;
-        for (int end = entryEnd(file, position, false); end != INVALID; end = entryEnd(file, position, false)) {
+        for (int end = entryEnd(file, position, false);
+                end != INVALID;
+                end = entryEnd(file, position, false)) {
             entries++;
             position = end;
         }

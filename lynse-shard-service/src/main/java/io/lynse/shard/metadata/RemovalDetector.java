@@ -1,9 +1,15 @@
 package io.lynse.shard.metadata;
 
 import io.lynse.wire.v1.OwnerReport;
+
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Detects that this owner was removed from the Raft group without being notified. A quorum is enough to remove an owner, which then receives no more messages. Its Raft server shuts down when the others reject its vote requests. That is expected, and is not a failure that a restart would fix. */
+/**
+ * Detects that this owner was removed from the Raft group without being notified. A quorum is
+ * enough to remove an owner, which then receives no more messages. Its Raft server shuts down when
+ * the others reject its vote requests. That is expected, and is not a failure that a restart would
+ * fix.
+ */
 final class RemovalDetector {
 
     private final OwnerPeers peers;
@@ -26,17 +32,31 @@ final class RemovalDetector {
     /** Queries the known owners in the background. At most one round runs at a time. */
     void checkAsync(OwnerReport local) {
         if (removed || !checking.compareAndSet(false, true)) return;
-        Thread.ofVirtual().name("metadata-dismissal").start(() -> {
-            try {
-                if (peers.query(local).values().stream().anyMatch(remote -> remote.isPresent() && confirmsRemoval(remote.get(), local))) removed = true;
-            } finally {
-                checking.set(false);
-            }
-        });
+        Thread.ofVirtual()
+                .name("metadata-dismissal")
+                .start(
+                        () -> {
+                            try {
+                                if (peers.query(local).values().stream()
+                                        .anyMatch(
+                                                remote ->
+                                                        remote.isPresent()
+                                                                && confirmsRemoval(
+                                                                        remote.get(), local))) {
+                                    removed = true;
+                                }
+                            } finally {
+                                checking.set(false);
+                            }
+                        });
     }
 
     private static boolean confirmsRemoval(OwnerReport remote, OwnerReport local) {
-        return remote.getGroupId().equals(local.getGroupId()) && !remote.getClosed() && remote.hasLeader() && remote.getTerm() >= local.getTerm()
-                && remote.getOwnersList().stream().noneMatch(other -> other.getNodeId().equals(local.getNodeId()));
+        return remote.getGroupId().equals(local.getGroupId())
+                && !remote.getClosed()
+                && remote.hasLeader()
+                && remote.getTerm() >= local.getTerm()
+                && remote.getOwnersList().stream()
+                        .noneMatch(other -> other.getNodeId().equals(local.getNodeId()));
     }
 }

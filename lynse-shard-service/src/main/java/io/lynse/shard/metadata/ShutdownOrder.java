@@ -3,6 +3,10 @@ package io.lynse.shard.metadata;
 import io.lynse.wire.v1.Departure;
 import io.lynse.wire.v1.Owner;
 import io.lynse.wire.v1.OwnerReport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +14,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Makes stopping metadata owners shut down one at a time. If two of three owners are down, there is no quorum and no replica can be promoted.
+ * Makes stopping metadata owners shut down one at a time. If two of three owners are down, there is
+ * no quorum and no replica can be promoted.
  *
- * <p>Each owner announces that it is waiting, and allows time for owners that checked earlier to announce their own decision. It stops when all other owners are up and none is ahead of it. If a machine pauses at that moment, two owners may stop together. Promotions are then delayed, as they would be without this class.
+ * <p>Each owner announces that it is waiting, and allows time for owners that checked earlier to
+ * announce their own decision. It stops when all other owners are up and none is ahead of it. If a
+ * machine pauses at that moment, two owners may stop together. Promotions are then delayed, as they
+ * would be without this class.
  */
 final class ShutdownOrder {
 
@@ -35,16 +41,26 @@ final class ShutdownOrder {
         return state;
     }
 
-    /** Returns whether, according to their reports, the other owners can continue without this one. */
+    /**
+     * Returns whether, according to their reports, the other owners can continue without this one.
+     */
     static boolean mayStop(OwnerReport local, Map<Owner, Optional<OwnerReport>> reports) {
-        return reports.values().stream().allMatch(entry -> entry.isPresent() && isAvailable(entry.get()) && !stopsBefore(entry.get(), local));
+        return reports.values().stream()
+                .allMatch(
+                        entry ->
+                                entry.isPresent()
+                                        && isAvailable(entry.get())
+                                        && !stopsBefore(entry.get(), local));
     }
 
     private static boolean isAvailable(OwnerReport other) {
         return !other.getClosed() && other.hasLeader();
     }
 
-    /** Announces that this owner is stopping, whether or not it waited, so that no other owner transfers leadership to it. */
+    /**
+     * Announces that this owner is stopping, whether or not it waited, so that no other owner
+     * transfers leadership to it.
+     */
     void markStopping() {
         state = Departure.GOES;
     }
@@ -57,8 +73,17 @@ final class ShutdownOrder {
     /** Includes owners that are waiting to stop, because they stay up until this one is back. */
     static List<Owner> successors(Map<Owner, Optional<OwnerReport>> reports) {
         return reports.entrySet().stream()
-                .filter(entry -> entry.getValue().filter(other -> isAvailable(other) && other.getDeparture() != Departure.GOES).isPresent())
-                .map(Map.Entry::getKey).toList();
+                .filter(
+                        entry ->
+                                entry.getValue()
+                                        .filter(
+                                                other ->
+                                                        isAvailable(other)
+                                                                && other.getDeparture()
+                                                                        != Departure.GOES)
+                                        .isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static boolean stopsBefore(OwnerReport other, OwnerReport local) {
@@ -78,14 +103,19 @@ final class ShutdownOrder {
     void await(Supplier<OwnerReport> local, BooleanSupplier shouldAbort) {
         state = Departure.WAITS;
         try {
-            // Wait longer than a round of queries. Any owner that did not see this node waiting has announced its own shutdown by then.
+            // Wait longer than a round of queries. Any owner that did not see this node waiting has
+            // announced its own shutdown by then.
             Thread.sleep(OwnerPeers.RESPONSE_TIMEOUT.multipliedBy(local.get().getOwnersCount()));
             Map<Owner, Optional<OwnerReport>> reports = peers.query(local.get());
             while (!mayStop(local.get(), reports) && !shouldAbort.getAsBoolean()) {
                 Thread.sleep(POLL_INTERVAL);
                 reports = peers.query(local.get());
             }
-            if (!mayStop(local.get(), reports)) log.atWarn().addKeyValue("others", describePeers(reports)).log("stopping although other metadata owners are unavailable");
+            if (!mayStop(local.get(), reports)) {
+                log.atWarn()
+                        .addKeyValue("others", describePeers(reports))
+                        .log("stopping although other metadata owners are unavailable");
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -93,7 +123,18 @@ final class ShutdownOrder {
     }
 
     private static Map<String, String> describePeers(Map<Owner, Optional<OwnerReport>> reports) {
-        return reports.entrySet().stream().collect(Collectors.toMap(
-                other -> other.getKey().getAddress(), other -> other.getValue().map(report -> isAvailable(report) ? report.getDeparture().name() : "no leader known").orElse("unresponsive")));
+        return reports.entrySet().stream()
+                .collect(
+                        Collectors.toMap(
+                                other -> other.getKey().getAddress(),
+                                other ->
+                                        other.getValue()
+                                                .map(
+                                                        report ->
+                                                                isAvailable(report)
+                                                                        ? report.getDeparture()
+                                                                                .name()
+                                                                        : "no leader known")
+                                                .orElse("unresponsive")));
     }
 }

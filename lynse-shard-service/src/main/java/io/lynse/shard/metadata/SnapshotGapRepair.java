@@ -1,11 +1,5 @@
 package io.lynse.shard.metadata;
 
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
@@ -15,10 +9,20 @@ import org.apache.ratis.util.SizeInBytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
- * Deletes a Raft log that ends before the latest snapshot. Such a log remains if the process dies after installing the leader's snapshot, but before the log continues past it. All its entries are in the snapshot or were superseded.
+ * Deletes a Raft log that ends before the latest snapshot. Such a log remains if the process dies
+ * after installing the leader's snapshot, but before the log continues past it. All its entries are
+ * in the snapshot or were superseded.
  *
- * <p>At startup, Ratis 3.3.0 drops the closed segments of such a log but keeps the open one. The gap then prevents any append, and the owner silently stops following the leader.
+ * <p>At startup, Ratis 3.3.0 drops the closed segments of such a log but keeps the open one. The
+ * gap then prevents any append, and the owner silently stops following the leader.
  */
 final class SnapshotGapRepair {
 
@@ -35,22 +39,38 @@ final class SnapshotGapRepair {
         for (Path group : files(directory)) {
             long snapshot = newestValidSnapshotIndex(files(group.resolve("sm")));
             List<LogSegmentPath> segments = segments(group.resolve("current"));
-            if (segments.isEmpty() || snapshot < 0 || lastIndex(segments, entryMax) >= snapshot) continue;
-            log.atWarn().addKeyValue("group", group.getFileName()).addKeyValue("snapshot", snapshot)
-                    .log("metadata log ends before the local snapshot; deleting it and continuing from the snapshot");
+            if (segments.isEmpty() || snapshot < 0 || lastIndex(segments, entryMax) >= snapshot) {
+                continue;
+            }
+            log.atWarn()
+                    .addKeyValue("group", group.getFileName())
+                    .addKeyValue("snapshot", snapshot)
+                    .log(
+                            "metadata log ends before the local snapshot; deleting it and"
+                                    + " continuing from the snapshot");
             for (LogSegmentPath segment : segments) Files.delete(segment.getPath());
         }
     }
 
-    /** Returns the last index of the newest snapshot with a valid checksum, or -1 if there is none. */
+    /**
+     * Returns the last index of the newest snapshot with a valid checksum, or -1 if there is none.
+     */
     private static long newestValidSnapshotIndex(List<Path> files) throws IOException {
         long newest = -1;
         for (Path path : files) {
             File file = path.toFile();
-            if (!SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches()) continue;
+            if (!SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches()) {
+                continue;
+            }
             var storedMd5 = MD5FileUtil.readStoredMd5ForFile(file);
-            if (storedMd5 == null || !storedMd5.equals(MD5FileUtil.computeMd5ForFile(file))) continue;
-            newest = Math.max(newest, SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file).getIndex());
+            if (storedMd5 == null || !storedMd5.equals(MD5FileUtil.computeMd5ForFile(file))) {
+                continue;
+            }
+            newest =
+                    Math.max(
+                            newest,
+                            SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file)
+                                    .getIndex());
         }
         return newest;
     }
@@ -64,12 +84,20 @@ final class SnapshotGapRepair {
         return segments;
     }
 
-    /** Returns the last index in the log. If a segment is unreadable, returns the maximum value, which leaves the decision to Raft. */
+    /**
+     * Returns the last index in the log. If a segment is unreadable, returns the maximum value,
+     * which leaves the decision to Raft.
+     */
     private static long lastIndex(List<LogSegmentPath> segments, SizeInBytes entryMax) {
         long[] end = {-1};
         for (LogSegmentPath segment : segments) {
             try {
-                LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), entryMax, CorruptionPolicy.EXCEPTION, null,
+                LogSegment.readSegmentFile(
+                        segment.getPath().toFile(),
+                        segment.getStartEnd(),
+                        entryMax,
+                        CorruptionPolicy.EXCEPTION,
+                        null,
                         entry -> end[0] = Math.max(end[0], entry.getIndex()));
             } catch (IOException | IllegalStateException unreadable) {
                 return Long.MAX_VALUE;

@@ -8,20 +8,28 @@ import io.lynse.shard.replication.RequestKey;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.DurabilityListener;
 import io.lynse.storage.log.LogFailedException;
-import java.util.concurrent.CompletableFuture;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
- * Holds the node's current storage and forwards the events of its log to the core. Installing a snapshot replaces the storage. Queued events from the old storage are then dropped.
+ * Holds the node's current storage and forwards the events of its log to the core. Installing a
+ * snapshot replaces the storage. Queued events from the old storage are then dropped.
+ *
  * <p>Confined to the driver thread unless a method says otherwise.
  */
 final class CurrentStorage {
 
-    /** The outcome that the protocol caches for an applied entry. The engine keeps the actual result. */
+    /**
+     * The outcome that the protocol caches for an applied entry. The engine keeps the actual
+     * result.
+     */
     private record AppliedOutcome(boolean isCacheable) implements Outcome {}
 
     private final MemberLoop loop;
-    private long truncations; // an fsync from before a truncation does not cover the entries appended after it
+    // An fsync from before a truncation does not cover the entries appended after it.
+    private long truncations;
     private volatile long publishedTruncations; // the same count, published for the log's thread
     private Lsn first = Lsn.NONE;
     private volatile @Nullable LogSession session; // null if the local data is lost
@@ -43,25 +51,40 @@ final class CurrentStorage {
         session = current;
         committed = log.appliedLsn();
         first = log.firstLsn();
-        log.addDurabilityListener(new DurabilityListener() {
-            @Override
-            public void durable(Lsn upTo) {
-                long seen = publishedTruncations;
-                loop.execute(() -> {
-                    if (current == session && seen == truncations) loop.dispatch(new Event.Fsynced(upTo));
-                });
-            }
+        log.addDurabilityListener(
+                new DurabilityListener() {
+                    @Override
+                    public void durable(Lsn upTo) {
+                        long seen = publishedTruncations;
+                        loop.execute(
+                                () -> {
+                                    if (current == session && seen == truncations) {
+                                        loop.dispatch(new Event.Fsynced(upTo));
+                                    }
+                                });
+                    }
 
-            @Override
-            public void failed(LogFailedException cause) {
-                deliverIfCurrent(current, new Event.DiskFailed(String.valueOf(cause.getMessage())));
-            }
-        });
-        log.setAppliedListener((lsn, id, cacheable) -> {
-            RequestKey writeId = id.equals(io.lynse.storage.entry.WriteId.NONE) ? null : new RequestKey(id.high(), id.low());
-            deliverIfCurrent(current, new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable)));
-        });
-        log.setChecksumListener((lsn, checksum) -> deliverIfCurrent(current, new Event.ChecksumComputed(lsn, EncodedChecksum.of(checksum))));
+                    @Override
+                    public void failed(LogFailedException cause) {
+                        deliverIfCurrent(
+                                current, new Event.DiskFailed(String.valueOf(cause.getMessage())));
+                    }
+                });
+        log.setAppliedListener(
+                (lsn, id, cacheable) -> {
+                    RequestKey writeId =
+                            id.equals(io.lynse.storage.entry.WriteId.NONE)
+                                    ? null
+                                    : new RequestKey(id.high(), id.low());
+                    deliverIfCurrent(
+                            current,
+                            new Event.Applied(lsn, writeId, new AppliedOutcome(cacheable)));
+                });
+        log.setChecksumListener(
+                (lsn, checksum) ->
+                        deliverIfCurrent(
+                                current,
+                                new Event.ChecksumComputed(lsn, EncodedChecksum.of(checksum))));
     }
 
     /** Appends an entry at which all members compute a checksum of their rows. */
@@ -81,9 +104,10 @@ final class CurrentStorage {
     }
 
     private void deliverIfCurrent(LogSession source, Event event) {
-        loop.execute(() -> {
-            if (source == session) loop.dispatch(event);
-        });
+        loop.execute(
+                () -> {
+                    if (source == session) loop.dispatch(event);
+                });
     }
 
     /** Detaches the current log before a snapshot replaces it. Its later events are ignored. */
@@ -92,7 +116,9 @@ final class CurrentStorage {
         session = null;
     }
 
-    /** Returns the current session, or null if the local data is lost. This method is thread-safe. */
+    /**
+     * Returns the current session, or null if the local data is lost. This method is thread-safe.
+     */
     @Nullable LogSession current() {
         return session;
     }
@@ -104,7 +130,10 @@ final class CurrentStorage {
      */
     LogSession require() {
         LogSession current = session;
-        if (current == null) throw new IllegalStateException("The local data of this node is lost and must be rebuilt");
+        if (current == null) {
+            throw new IllegalStateException(
+                    "The local data of this node is lost and must be rebuilt");
+        }
         return current;
     }
 
@@ -130,7 +159,8 @@ final class CurrentStorage {
     void truncate(Lsn from) {
         dropPartialEntry();
         log().truncateFrom(from);
-        // Fsync notifications that are already queued may cover truncated entries, and must be ignored.
+        // Fsync notifications that are already queued may cover truncated entries, and must be
+        // ignored.
         truncations++;
         publishedTruncations = truncations;
     }
@@ -140,7 +170,9 @@ final class CurrentStorage {
         if (current != null) current.partialEntry().drop();
     }
 
-    /** Returns the first LSN of the log if it has changed since the last call, or null otherwise. */
+    /**
+     * Returns the first LSN of the log if it has changed since the last call, or null otherwise.
+     */
     @Nullable Lsn pollTrimmed() {
         LogSession current = session;
         if (current == null || current.log().firstLsn().equals(first)) return null;

@@ -1,6 +1,7 @@
 package io.lynse.shard.replica;
 
 import io.lynse.shard.replication.Payload;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
  *
  * @param type the entry type, as in the log's frames
  * @param entryBytes the size of the complete entry
- * @param bytes the content, from position to limit; it must not be modified, and readers must duplicate the buffer
+ * @param bytes the content, from position to limit; it must not be modified, and readers must
+ *     duplicate the buffer
  */
 record EntryPart(int type, int version, long entryBytes, ByteBuffer bytes) implements Payload {}

@@ -3,9 +3,11 @@ package io.lynse.shard.replica;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A shard group's access to the cluster metadata. */
 public interface GroupMetadata {
@@ -15,7 +17,9 @@ public interface GroupMetadata {
      *
      * @param owners the addresses of the metadata owners ({@code http://host:port})
      * @param command the command, or null to only read
-     * @return the group after the command, whether it was accepted or rejected. The future fails promptly if no owner responds; the command may then still be accepted, now or later.
+     * @return the group after the command, whether it was accepted or rejected. The future fails
+     *     promptly if no owner responds; the command may then still be accepted, now or later.
      */
-    CompletableFuture<ShardGroupImage> submitAndRead(List<String> owners, ShardGroupId group, @Nullable Command command);
+    CompletableFuture<ShardGroupImage> submitAndRead(
+            List<String> owners, ShardGroupId group, @Nullable Command command);
 }

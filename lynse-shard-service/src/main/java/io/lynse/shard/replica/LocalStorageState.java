@@ -4,13 +4,21 @@ import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.directory.RebuildMarker;
-import java.util.stream.Collectors;
+
 import org.jspecify.annotations.Nullable;
 
-/** The replication layer's view of the local engine, whose data can be marked for rebuild, lost or replaced. */
+import java.util.stream.Collectors;
+
+/**
+ * The replication layer's view of the local engine, whose data can be marked for rebuild, lost or
+ * replaced.
+ */
 record LocalStorageState(LocalReplica storage, ReplicaRebuild rebuild) {
 
-    /** Returns the log, or null if the local data is lost. Each snapshot installation creates a new log. */
+    /**
+     * Returns the log, or null if the local data is lost. Each snapshot installation creates a new
+     * log.
+     */
     @Nullable ReplicatedLog log() {
         return storage.quarantineReason() == null ? storage.log() : null;
     }
@@ -20,23 +28,34 @@ record LocalStorageState(LocalReplica storage, ReplicaRebuild rebuild) {
         return String.valueOf(storage.quarantineReason());
     }
 
-    /** Returns why the engine has stopped accepting writes, or null if it is healthy or the local data is lost. */
+    /**
+     * Returns why the engine has stopped accepting writes, or null if it is healthy or the local
+     * data is lost.
+     */
     @Nullable String writeFailure() {
         return storage.quarantineReason() == null ? storage.writeFailure() : null;
     }
 
     /** Returns the corrupt collections with their reasons, or null if there are none. */
     @Nullable String corruptCollections() {
-        String all = storage.corruptCollections().entrySet().stream().map(each -> each.getKey() + ": " + each.getValue()).collect(Collectors.joining("; "));
+        String all =
+                storage.corruptCollections().entrySet().stream()
+                        .map(each -> each.getKey() + ": " + each.getValue())
+                        .collect(Collectors.joining("; "));
         return all.isEmpty() ? null : all;
     }
 
     /** Returns the corruption that the node found at startup, or null if there was none. */
     @Nullable RebuildMarker startupMarker() {
-        return storage.quarantineReason() == null ? storage.abandonment() : new RebuildMarker(DataIntegrity.LOST, lostReason());
+        return storage.quarantineReason() == null
+                ? storage.abandonment()
+                : new RebuildMarker(DataIntegrity.LOST, lostReason());
     }
 
-    /** Persists a rebuild marker, unless one that is at least as severe exists. A quarantined engine gets no marker: each startup detects that state again, and an operator may fix it in between. */
+    /**
+     * Persists a rebuild marker, unless one that is at least as severe exists. A quarantined engine
+     * gets no marker: each startup detects that state again, and an operator may fix it in between.
+     */
     void markForRebuild(RebuildMarker marker) {
         RebuildMarker existing = storage.abandonment();
         boolean alreadyMarked = existing != null && existing.state().compareTo(marker.state()) >= 0;

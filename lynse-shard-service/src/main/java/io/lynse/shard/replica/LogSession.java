@@ -2,7 +2,10 @@ package io.lynse.shard.replica;
 
 import io.lynse.storage.apply.ReplicatedLog;
 
-/** A log and the replication state that belongs to it. Installing a snapshot replaces the whole session. Except for the log, it is confined to the driver thread. */
+/**
+ * A log and the replication state that belongs to it. Installing a snapshot replaces the whole
+ * session. Except for the log, it is confined to the driver thread.
+ */
 record LogSession(ReplicatedLog log, PartialEntry partialEntry, FollowerRetention followers) {
 
     static LogSession of(ReplicatedLog log) {

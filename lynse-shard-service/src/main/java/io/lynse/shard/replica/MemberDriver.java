@@ -31,6 +31,9 @@ import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.wire.v1.MemberMessage;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -40,24 +43,36 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The node's entry point to replication. Once the node has received its first view, the driver passes writes, reads, views and messages from other members to the protocol core. Until then, the node runs standalone and the core is not started.
+ * The node's entry point to replication. Once the node has received its first view, the driver
+ * passes writes, reads, views and messages from other members to the protocol core. Until then, the
+ * node runs standalone and the core is not started.
+ *
  * <p>This class is thread-safe.
  */
 public final class MemberDriver implements AutoCloseable {
 
-    public static final ReplicationSettings SETTINGS = settings(ReplicationSettings.DEFAULT.replicationTimeout(), ReplicationSettings.DEFAULT.checksumInterval());
+    public static final ReplicationSettings SETTINGS =
+            settings(
+                    ReplicationSettings.DEFAULT.replicationTimeout(),
+                    ReplicationSettings.DEFAULT.checksumInterval());
 
-    /** The engine holds the full deduplication table. The core caches only enough results to avoid appending a prompt retry again. */
+    /**
+     * The engine holds the full deduplication table. The core caches only enough results to avoid
+     * appending a prompt retry again.
+     */
     private static final int DEDUPLICATION_WINDOW = 10_000;
 
     private static final int REQUESTS_MAX = 10_000;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** How long a default read waits for confirmation. A hung primary never confirms, and the caller may succeed on another member. */
+    /**
+     * How long a default read waits for confirmation. A hung primary never confirms, and the caller
+     * may succeed on another member.
+     */
     private static final Duration READ_CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
+
     /** A member that does not return its status within this time is considered hung. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
@@ -82,7 +97,8 @@ public final class MemberDriver implements AutoCloseable {
      * @param rejection why the probe's view was rejected; empty if it was adopted or was not newer
      * @param unreached the members that this node cannot reach, as a map from address to reason
      */
-    public record ProbeResult(Optional<String> rejection, MemberReport report, Map<String, String> unreached) {}
+    public record ProbeResult(
+            Optional<String> rejection, MemberReport report, Map<String, String> unreached) {}
 
     /**
      * Returns the default settings with the given overrides.
@@ -90,15 +106,29 @@ public final class MemberDriver implements AutoCloseable {
      * @param replicationTimeout how long a replica may make no progress before it is marked stale
      * @param checksumInterval the interval between checksum comparisons
      */
-    public static ReplicationSettings settings(Duration replicationTimeout, Duration checksumInterval) {
+    public static ReplicationSettings settings(
+            Duration replicationTimeout, Duration checksumInterval) {
         ReplicationSettings defaults = ReplicationSettings.DEFAULT;
         return new ReplicationSettings(
-                replicationTimeout, defaults.heartbeat(), defaults.retry(), defaults.snapshotTimeout(), defaults.handOverTimeout(), checksumInterval,
-                defaults.pendingWritesMax(), DEDUPLICATION_WINDOW, defaults.applyLagMax());
+                replicationTimeout,
+                defaults.heartbeat(),
+                defaults.retry(),
+                defaults.snapshotTimeout(),
+                defaults.handOverTimeout(),
+                checksumInterval,
+                defaults.pendingWritesMax(),
+                DEDUPLICATION_WINDOW,
+                defaults.applyLagMax());
     }
 
     private MemberDriver(
-            LocalReplica storage, NodeMembership membership, ReplicaRebuild rebuild, ReplicationPeers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
+            LocalReplica storage,
+            NodeMembership membership,
+            ReplicaRebuild rebuild,
+            ReplicationPeers peers,
+            GroupMetadata metadata,
+            ReplicationSettings settings,
+            LongSupplier nanos) {
         this.storage = storage;
         this.membership = membership;
         this.unassigned = new UnassignedNode(storage, membership);
@@ -111,16 +141,27 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
-     * Starts the driver from the node's persisted state. The driver must be closed before the engine.
+     * Starts the driver from the node's persisted state. The driver must be closed before the
+     * engine.
      *
      * @param rebuild closed together with the driver
      * @param nanos the monotonic clock
      */
     public static MemberDriver start(
-            LocalReplica storage, NodeMembership membership, ReplicaRebuild rebuild, ReplicationPeers peers, GroupMetadata metadata, ReplicationSettings settings, LongSupplier nanos) {
-        var driver = new MemberDriver(storage, membership, rebuild, peers, metadata, settings, nanos);
-        if (membership.state().persistent().assignment() != null) driver.begin();
-        else driver.unassigned.resumeStandalone();
+            LocalReplica storage,
+            NodeMembership membership,
+            ReplicaRebuild rebuild,
+            ReplicationPeers peers,
+            GroupMetadata metadata,
+            ReplicationSettings settings,
+            LongSupplier nanos) {
+        var driver =
+                new MemberDriver(storage, membership, rebuild, peers, metadata, settings, nanos);
+        if (membership.state().persistent().assignment() != null) {
+            driver.begin();
+        } else {
+            driver.unassigned.resumeStandalone();
+        }
         return driver;
     }
 
@@ -131,26 +172,44 @@ public final class MemberDriver implements AutoCloseable {
         var storageState = new LocalStorageState(storage, rebuild);
         ReplicatedLog log = storageState.log();
         if (log != null) log.setCommitRule(new CommitRule.WhenReplicated());
-        var core = new MemberCore(settings, membership.self(), membership.state().persistent(), recoverLogState(log), nanos.getAsLong());
+        var core =
+                new MemberCore(
+                        settings,
+                        membership.self(),
+                        membership.state().persistent(),
+                        recoverLogState(log),
+                        nanos.getAsLong());
         var loop = new MemberLoop(nanos);
-        var member = new RunningMember(core, loop, membership, storageState, peers, metadata, nanos);
+        var member =
+                new RunningMember(core, loop, membership, storageState, peers, metadata, nanos);
         loop.start(member);
         RebuildMarker marker = storageState.startupMarker();
-        if (marker != null) loop.enqueue(new Event.CorruptionDetected(marker.state(), marker.reason()));
+        if (marker != null) {
+            loop.enqueue(new Event.CorruptionDetected(marker.state(), marker.reason()));
+        }
         var started = new Running(loop, member);
         running = started;
         return started;
     }
 
-    /** Reads the log state for the core. Write ids and results are omitted, because the engine detects a duplicate when it applies the entry. */
+    /**
+     * Reads the log state for the core. Write ids and results are omitted, because the engine
+     * detects a duplicate when it applies the entry.
+     */
     private static MemberLog.Recovered recoverLogState(@Nullable ReplicatedLog log) {
         if (log == null) return MemberLog.Recovered.EMPTY;
         log.sync(log.lastLsn()).join();
-        return new MemberLog.Recovered(log.firstLsn(), new EpochHistory(log.epochs()), log.appliedLsn(), Map.of(), Map.of());
+        return new MemberLog.Recovered(
+                log.firstLsn(),
+                new EpochHistory(log.epochs()),
+                log.appliedLsn(),
+                Map.of(),
+                Map.of());
     }
 
     /**
-     * Handles a coordinator's probe: processes its view, if there is one, and returns this node's status.
+     * Handles a coordinator's probe: processes its view, if there is one, and returns this node's
+     * status.
      *
      * @param view the view, or null if the probe only requests the status
      * @param uri the address at which the caller knows this node
@@ -160,13 +219,27 @@ public final class MemberDriver implements AutoCloseable {
         if (view != null) shutdown.onProbe();
         Running current = running;
         if (current == null) {
-            if (view == null) return new ProbeResult(Optional.empty(), unassigned.report(), Map.of());
+            if (view == null) {
+                return new ProbeResult(Optional.empty(), unassigned.report(), Map.of());
+            }
             Optional<String> rejection = prepareToJoin(view, uri);
-            if (rejection.isPresent()) return new ProbeResult(rejection, unassigned.report(), Map.of());
+            if (rejection.isPresent()) {
+                return new ProbeResult(rejection, unassigned.report(), Map.of());
+            }
             current = begin();
         }
         RunningMember member = current.member();
-        return await(current.loop().submit(() -> new ProbeResult(view == null ? Optional.empty() : member.onView(view, uri), member.report(), member.unreached())), deadline);
+        return await(
+                current.loop()
+                        .submit(
+                                () ->
+                                        new ProbeResult(
+                                                view == null
+                                                        ? Optional.empty()
+                                                        : member.onView(view, uri),
+                                                member.report(),
+                                                member.unreached())),
+                deadline);
     }
 
     private synchronized Optional<String> prepareToJoin(GroupView view, String uri) {
@@ -179,7 +252,8 @@ public final class MemberDriver implements AutoCloseable {
      * @throws LynseException StaleEpoch or NotPrimary
      */
     public void requirePrimary(Fence fence) {
-        if (MembershipPolicy.onFence(membership.state(), fence, Purpose.WRITE) instanceof FenceDecision.Reject(LynseError error)) {
+        if (MembershipPolicy.onFence(membership.state(), fence, Purpose.WRITE)
+                instanceof FenceDecision.Reject(LynseError error)) {
             throw new LynseException(error);
         }
     }
@@ -187,14 +261,23 @@ public final class MemberDriver implements AutoCloseable {
     /**
      * Replicates an entry.
      *
-     * @param memory the memory that holds the entry; it is retained until the entry is no longer needed
+     * @param memory the memory that holds the entry; it is retained until the entry is no longer
+     *     needed
      * @param deadline the caller's deadline
-     * @return a future that completes on the apply thread when the entry is committed and applied. A retry with the same write id gets the original result. The future fails with a LynseException: OutcomeUnknown means that the entry was appended and may still commit, and any other error means that it was not appended.
+     * @return a future that completes on the apply thread when the entry is committed and applied.
+     *     A retry with the same write id gets the original result. The future fails with a
+     *     LynseException: OutcomeUnknown means that the entry was appended and may still commit,
+     *     and any other error means that it was not appended.
      */
-    public CompletableFuture<ApplyResult> write(Fence fence, ParsedEntry entry, RequestMemory memory, Deadline deadline) {
+    public CompletableFuture<ApplyResult> write(
+            Fence fence, ParsedEntry entry, RequestMemory memory, Deadline deadline) {
         requirePrimary(fence);
         Running current = running;
-        if (current == null) throw new LynseException(new LynseError.NotPrimary(fence.group(), "this node has not adopted a view of any shard group"));
+        if (current == null) {
+            throw new LynseException(
+                    new LynseError.NotPrimary(
+                            fence.group(), "this node has not adopted a view of any shard group"));
+        }
         acquireRequestPermit();
         PendingWrite write;
         try {
@@ -204,83 +287,152 @@ public final class MemberDriver implements AutoCloseable {
             throw refused;
         }
         io.lynse.storage.entry.WriteId id = entry.decoded().writeId();
-        RequestKey writeId = id.equals(io.lynse.storage.entry.WriteId.NONE) ? null : new RequestKey(id.high(), id.low());
-        int frames = Math.max(1, (entry.payload().remaining() + MessageWire.FRAME_BYTES_MAX - 1) / MessageWire.FRAME_BYTES_MAX);
+        RequestKey writeId =
+                id.equals(io.lynse.storage.entry.WriteId.NONE)
+                        ? null
+                        : new RequestKey(id.high(), id.low());
+        int frames =
+                Math.max(
+                        1,
+                        (entry.payload().remaining() + MessageWire.FRAME_BYTES_MAX - 1)
+                                / MessageWire.FRAME_BYTES_MAX);
         long deadlineNanos = nanos.getAsLong() + deadline.remainingNanos();
-        current.loop().execute(() -> current.member().write(fence, write, writeId, frames, deadlineNanos));
+        current.loop()
+                .execute(
+                        () -> current.member().write(fence, write, writeId, frames, deadlineNanos));
         return write.result().whenComplete((done, failed) -> requestPermits.release());
     }
 
     /**
-     * Waits until a read with this fence can be served, that is, until all previously acknowledged writes are applied. A replica needs a confirmation from its primary. An unconfirmed read sees whatever is applied.
+     * Waits until a read with this fence can be served, that is, until all previously acknowledged
+     * writes are applied. A replica needs a confirmation from its primary. An unconfirmed read sees
+     * whatever is applied.
      *
-     * @throws LynseException StaleEpoch or NotPrimary; Unavailable if the confirmation times out or the local data is lost
+     * @throws LynseException StaleEpoch or NotPrimary; Unavailable if the confirmation times out or
+     *     the local data is lost
      */
     public void read(Fence fence, Consistency consistency, Deadline deadline) {
         String lost = storage.quarantineReason();
         if (lost != null) throw new LynseException(new LynseError.Unavailable(lost, RETRY_AFTER));
         Running current = running;
         if (current == null) {
-            throw new LynseException(new LynseError.NotPrimary(fence.group(), "this node has not adopted a view of any shard group"));
+            throw new LynseException(
+                    new LynseError.NotPrimary(
+                            fence.group(), "this node has not adopted a view of any shard group"));
         }
-        if (consistency != Consistency.STRONG && fence.equals(current.member().readableFence())) return;
+        if (consistency != Consistency.STRONG && fence.equals(current.member().readableFence())) {
+            return;
+        }
         if (consistency == Consistency.DEFAULT && canReadBeforePromotion(fence)) return;
         acquireRequestPermit();
         try {
             var result = new CompletableFuture<RequestResult>();
-            // A strong read waits longer, because a dead replica must first be removed from the in-sync set.
-            Deadline wait = consistency == Consistency.STRONG ? deadline : deadline.atMost(READ_CONFIRMATION_TIMEOUT);
+            // A strong read waits longer, because a dead replica must first be removed from the
+            // in-sync set.
+            Deadline wait =
+                    consistency == Consistency.STRONG
+                            ? deadline
+                            : deadline.atMost(READ_CONFIRMATION_TIMEOUT);
             long deadlineNanos = nanos.getAsLong() + wait.remainingNanos();
-            current.loop().execute(() -> current.member().read(fence, consistency, deadlineNanos, result::complete, reason -> result.complete(new RequestResult.Unknown(reason))));
-            // The core replies by its own deadline. This timeout covers a hung member, so that the caller can try another one.
-            switch (await(result, consistency == Consistency.STRONG ? deadline : deadline.atMost(READ_CONFIRMATION_TIMEOUT.multipliedBy(2)))) {
+            current.loop()
+                    .execute(
+                            () ->
+                                    current.member()
+                                            .read(
+                                                    fence,
+                                                    consistency,
+                                                    deadlineNanos,
+                                                    result::complete,
+                                                    reason ->
+                                                            result.complete(
+                                                                    new RequestResult.Unknown(
+                                                                            reason))));
+            // The core replies by its own deadline. This timeout covers a hung member, so that the
+            // caller can try another one.
+            switch (await(
+                    result,
+                    consistency == Consistency.STRONG
+                            ? deadline
+                            : deadline.atMost(READ_CONFIRMATION_TIMEOUT.multipliedBy(2)))) {
                 case RequestResult.Readable _ -> {}
                 case RequestResult.Rejected(LynseError error) -> throw new LynseException(error);
-                case RequestResult.Unknown(String reason) -> throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
-                case RequestResult.Written _ -> throw new IllegalStateException("Unexpected write result for a read request");
+                case RequestResult.Unknown(String reason) ->
+                        throw new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
+                case RequestResult.Written _ ->
+                        throw new IllegalStateException(
+                                "Unexpected write result for a read request");
             }
         } finally {
             requestPermits.release();
         }
     }
 
-    /** Returns whether a restarted primary can serve a read before it is promoted again. Without replicas, no other member could have accepted a write in the meantime. */
+    /**
+     * Returns whether a restarted primary can serve a read before it is promoted again. Without
+     * replicas, no other member could have accepted a write in the meantime.
+     */
     private boolean canReadBeforePromotion(Fence fence) {
         PersistentState.Assignment place = membership.state().persistent().assignment();
-        return place != null && place.view().replicas().isEmpty() && storage.quarantineReason() == null
-                && MembershipPolicy.onFence(membership.state(), fence, Purpose.READ) instanceof FenceDecision.Serve
+        return place != null
+                && place.view().replicas().isEmpty()
+                && storage.quarantineReason() == null
+                && MembershipPolicy.onFence(membership.state(), fence, Purpose.READ)
+                        instanceof FenceDecision.Serve
                 && storage.appliedLsn().equals(storage.lastLsn());
     }
 
     /**
-     * Starts or cancels a switchover. When starting, rejects new writes and waits until all entries are committed.
+     * Starts or cancels a switchover. When starting, rejects new writes and waits until all entries
+     * are committed.
      *
      * @param begin true to start the switchover, false to cancel it
-     * @return whether all entries are committed; false if the deadline passed first or the switchover was cancelled
+     * @return whether all entries are committed; false if the deadline passed first or the
+     *     switchover was cancelled
      * @throws LynseException StaleEpoch or NotPrimary
      */
     public boolean handOver(Fence fence, boolean begin, Deadline deadline) {
         requirePrimary(fence);
         Running current = running;
-        if (current == null || !await(current.loop().submit(() -> current.member().handOver(fence, begin)), deadline)) {
-            throw new LynseException(new LynseError.NotPrimary(fence.group(), "the node is no longer the primary"));
+        if (current == null
+                || !await(
+                        current.loop().submit(() -> current.member().handOver(fence, begin)),
+                        deadline)) {
+            throw new LynseException(
+                    new LynseError.NotPrimary(fence.group(), "the node is no longer the primary"));
         }
-        return begin && ShutdownHandover.awaitCondition(() -> await(current.loop().submit(current.member()::report), deadline).handedOver(), deadline);
+        return begin
+                && ShutdownHandover.awaitCondition(
+                        () ->
+                                await(current.loop().submit(current.member()::report), deadline)
+                                        .handedOver(),
+                        deadline);
     }
 
     /**
      * Marks this replica's data for rebuild at an operator's request.
      *
-     * @throws LynseException Conflict if this node is the primary, or does not follow the group in that epoch yet
+     * @throws LynseException Conflict if this node is the primary, or does not follow the group in
+     *     that epoch yet
      */
     public void markForRebuild(Fence fence, Deadline deadline) {
         Running current = running;
-        if (current == null || !await(current.loop().submit(() -> current.member().markForRebuild(fence)), deadline)) {
-            throw new LynseException(new LynseError.Conflict("this node is not a replica of shard group " + fence.group() + " in epoch " + fence.epoch()));
+        if (current == null
+                || !await(
+                        current.loop().submit(() -> current.member().markForRebuild(fence)),
+                        deadline)) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "this node is not a replica of shard group "
+                                    + fence.group()
+                                    + " in epoch "
+                                    + fence.epoch()));
         }
     }
 
-    /** Returns the fatal error that stopped replication, or null if there is none. Only a restart of the process clears it. */
+    /**
+     * Returns the fatal error that stopped replication, or null if there is none. Only a restart of
+     * the process clears it.
+     */
     public @Nullable String failure() {
         Running current = running;
         return current == null ? null : current.member().failure();
@@ -291,23 +443,39 @@ public final class MemberDriver implements AutoCloseable {
         return shutdown.begun();
     }
 
-    /** Returns whether coordinators have stopped probing this node, so that a shutdown should not wait for the cluster. */
+    /**
+     * Returns whether coordinators have stopped probing this node, so that a shutdown should not
+     * wait for the cluster.
+     */
     public boolean isAbandoned() {
         return shutdown.isAbandoned();
     }
 
     /**
-     * Before shutdown, waits until a replica could take over. Waits only while this node is the primary, all its replicas are stale, and a coordinator is probing it.
+     * Before shutdown, waits until a replica could take over. Waits only while this node is the
+     * primary, all its replicas are stale, and a coordinator is probing it.
      *
      * @throws LynseException Unavailable if the member is hung
      */
     public void awaitReplica(Deadline deadline) {
         Running current = running;
-        if (current != null) ShutdownHandover.awaitCondition(() -> shutdown.isAbandoned() || !await(current.loop().submit(current.member()::isPrimaryWithoutInSyncReplicas), Deadline.after(STATUS_TIMEOUT)), deadline);
+        if (current != null) {
+            ShutdownHandover.awaitCondition(
+                    () ->
+                            shutdown.isAbandoned()
+                                    || !await(
+                                            current.loop()
+                                                    .submit(
+                                                            current.member()
+                                                                    ::isPrimaryWithoutInSyncReplicas),
+                                            Deadline.after(STATUS_TIMEOUT)),
+                    deadline);
+        }
     }
 
     /**
-     * Before shutdown, signals to probing coordinators that another member should be promoted, and waits for the promotion. Does not wait if no other member is in sync, or if the probes stop.
+     * Before shutdown, signals to probing coordinators that another member should be promoted, and
+     * waits for the promotion. Does not wait if no other member is in sync, or if the probes stop.
      *
      * @throws LynseException Unavailable if the member is hung
      */
@@ -315,15 +483,22 @@ public final class MemberDriver implements AutoCloseable {
         Running current = running;
         if (current == null) return;
         Deadline deadline = Deadline.after(maxWait);
-        shutdown.begin(() -> await(current.loop().submit(current.member()::hasInSyncReplicas), deadline), maxWait);
+        shutdown.begin(
+                () -> await(current.loop().submit(current.member()::hasInSyncReplicas), deadline),
+                maxWait);
     }
 
-    /** Returns whether this node is a primary with in-sync replicas. Also returns true if the member does not respond within a second, because a shutdown cannot wait longer. */
+    /**
+     * Returns whether this node is a primary with in-sync replicas. Also returns true if the member
+     * does not respond within a second, because a shutdown cannot wait longer.
+     */
     public boolean hasInSyncReplicas() {
         Running current = running;
         if (current == null) return false;
         try {
-            return await(current.loop().submit(current.member()::hasInSyncReplicas), Deadline.after(Duration.ofSeconds(1)));
+            return await(
+                    current.loop().submit(current.member()::hasInSyncReplicas),
+                    Deadline.after(Duration.ofSeconds(1)));
         } catch (LynseException unresponsive) {
             return true;
         }
@@ -332,26 +507,32 @@ public final class MemberDriver implements AutoCloseable {
     /** Returns whether this node is a member of the given cluster and group. */
     public boolean belongsTo(String clusterId, ShardGroupId group) {
         PersistentState.Assignment place = membership.state().persistent().assignment();
-        return running != null && place != null && place.view().clusterId().equals(clusterId) && place.view().group().equals(group);
+        return running != null
+                && place != null
+                && place.view().clusterId().equals(clusterId)
+                && place.view().group().equals(group);
     }
 
     /**
      * Handles a message from another member.
      *
-     * @param onProcessed run when the message has been processed and no longer needs memory, so that the next one can be received
+     * @param onProcessed run when the message has been processed and no longer needs memory, so
+     *     that the next one can be received
      * @throws IllegalArgumentException if the message is malformed
      */
     public void onMessage(MemberImage from, MemberMessage message, Runnable onProcessed) {
         Running current = running;
         if (current == null) return;
         ReplicationMessage decoded = MessageWire.message(message);
-        current.loop().execute(() -> {
-            try {
-                current.member().onMessage(from, decoded);
-            } finally {
-                onProcessed.run();
-            }
-        });
+        current.loop()
+                .execute(
+                        () -> {
+                            try {
+                                current.member().onMessage(from, decoded);
+                            } finally {
+                                onProcessed.run();
+                            }
+                        });
     }
 
     /** Returns the progress of this node's rebuild. */
@@ -360,14 +541,20 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     private void acquireRequestPermit() {
-        if (!requestPermits.tryAcquire()) throw new LynseException(new LynseError.Overloaded("too many requests are waiting for this member", RETRY_AFTER));
+        if (!requestPermits.tryAcquire()) {
+            throw new LynseException(
+                    new LynseError.Overloaded(
+                            "too many requests are waiting for this member", RETRY_AFTER));
+        }
     }
 
     private static <T> T await(CompletableFuture<T> future, Deadline deadline) {
         try {
             return future.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
-            throw new LynseException(new LynseError.Unavailable("this member did not respond in time", RETRY_AFTER), late);
+            throw new LynseException(
+                    new LynseError.Unavailable("this member did not respond in time", RETRY_AFTER),
+                    late);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw stopping();

@@ -1,6 +1,11 @@
 package io.lynse.shard.replica;
 
 import io.lynse.shard.replication.Event;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -8,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The single thread that owns a member's protocol core. Its queue is unbounded, but each producer is bounded: requests by a count, messages by network flow control, and log events by the number of entries. */
+/**
+ * The single thread that owns a member's protocol core. Its queue is unbounded, but each producer
+ * is bounded: requests by a count, messages by network flow control, and log events by the number
+ * of entries.
+ */
 final class MemberLoop implements AutoCloseable {
 
     /** The handler that runs on the loop thread. */
@@ -61,21 +67,28 @@ final class MemberLoop implements AutoCloseable {
         member().on(enqueue);
     }
 
-    /** Queues a task and returns its result. The future fails if the task throws, and never completes if the loop stops first. */
+    /**
+     * Queues a task and returns its result. The future fails if the task throws, and never
+     * completes if the loop stops first.
+     */
     <T> CompletableFuture<T> submit(Supplier<T> task) {
         var result = new CompletableFuture<T>();
-        execute(() -> {
-            try {
-                result.complete(task.get());
-            } catch (Throwable failed) {
-                result.completeExceptionally(failed);
-                throw failed;
-            }
-        });
+        execute(
+                () -> {
+                    try {
+                        result.complete(task.get());
+                    } catch (Throwable failed) {
+                        result.completeExceptionally(failed);
+                        throw failed;
+                    }
+                });
         return result;
     }
 
-    /** Sleeps briefly before a retry, and returns whether the loop is still running. Must be called on the loop thread. */
+    /**
+     * Sleeps briefly before a retry, and returns whether the loop is still running. Must be called
+     * on the loop thread.
+     */
     boolean backOff() {
         LockSupport.parkNanos(BACKOFF_NANOS);
         return !stopping;
@@ -91,8 +104,11 @@ final class MemberLoop implements AutoCloseable {
         long tickAt = nanos.getAsLong();
         while (!stopping) {
             Runnable task = next(tickAt - nanos.getAsLong());
-            // Run all queued tasks before the tick, so that a delay of this thread cannot time out a message that arrived in time.
-            for (int left = queue.size(); task != null; task = left-- > 0 ? queue.poll() : null) runTask(task);
+            // Run all queued tasks before the tick, so that a delay of this thread cannot time out
+            // a message that arrived in time.
+            for (int left = queue.size(); task != null; task = left-- > 0 ? queue.poll() : null) {
+                runTask(task);
+            }
             long now = nanos.getAsLong();
             if (now - tickAt < 0) continue;
             runTask(() -> member().on(new Event.Tick()));
@@ -112,8 +128,11 @@ final class MemberLoop implements AutoCloseable {
         if (stopping) return;
         try {
             task.run();
-        } catch (Throwable failed) { // any failure is fatal, because a skipped effect could violate the protocol's guarantees
-            log.atError().setCause(failed).log("replication stopped after a fatal error; restart the node");
+        } catch (Throwable failed) { // any failure is fatal, because a skipped effect could violate
+            // the protocol's guarantees
+            log.atError()
+                    .setCause(failed)
+                    .log("replication stopped after a fatal error; restart the node");
             member().onFailure(failed);
         }
     }

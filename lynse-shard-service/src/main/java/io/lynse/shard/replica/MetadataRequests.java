@@ -5,14 +5,18 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.replication.Event;
-import java.util.List;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 /**
- * Sends the primary's requests to the metadata, one at a time. Of the requests made in the meantime, only the latest is kept, because the protocol repeats any request that it still needs.
+ * Sends the primary's requests to the metadata, one at a time. Of the requests made in the
+ * meantime, only the latest is kept, because the protocol repeats any request that it still needs.
+ *
  * <p>Confined to the driver thread.
  */
 final class MetadataRequests {
@@ -39,13 +43,17 @@ final class MetadataRequests {
      *
      * @param driverThread runs a task on the driver thread
      */
-    MetadataRequests(GroupMetadata metadata, Consumer<Runnable> driverThread, Consumer<Event> events) {
+    MetadataRequests(
+            GroupMetadata metadata, Consumer<Runnable> driverThread, Consumer<Event> events) {
         this.metadata = metadata;
         this.driverThread = driverThread;
         this.events = events;
     }
 
-    /** Takes the metadata owners from a view. Owners change independently of the group, so even an otherwise unchanged view can update them. */
+    /**
+     * Takes the metadata owners from a view. Owners change independently of the group, so even an
+     * otherwise unchanged view can update them.
+     */
     void updateOwners(GroupView view) {
         if (!view.owners().isEmpty()) owners = view.owners();
     }
@@ -60,7 +68,9 @@ final class MetadataRequests {
         next = null;
         if (request == null) return;
         inFlight = true;
-        metadata.submitAndRead(owners, request.group(), request.command()).whenComplete((group, failure) -> driverThread.accept(() -> onResponse(group, failure)));
+        metadata.submitAndRead(owners, request.group(), request.command())
+                .whenComplete(
+                        (group, failure) -> driverThread.accept(() -> onResponse(group, failure)));
     }
 
     private void onResponse(@Nullable ShardGroupImage group, @Nullable Throwable failure) {
@@ -71,7 +81,12 @@ final class MetadataRequests {
     }
 
     private void logNewFailure(String reason) {
-        if (!reason.isEmpty() && !reason.equals(lastFailure)) log.atWarn().addKeyValue("owners", owners).addKeyValue("reason", reason).log("metadata request failed");
+        if (!reason.isEmpty() && !reason.equals(lastFailure)) {
+            log.atWarn()
+                    .addKeyValue("owners", owners)
+                    .addKeyValue("reason", reason)
+                    .log("metadata request failed");
+        }
         lastFailure = reason;
     }
 }

@@ -3,10 +3,13 @@ package io.lynse.shard.replica;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.log.EntryAppender;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry that a follower is receiving frame by frame. While it is open, nothing else can be appended to the log.
+ * The entry that a follower is receiving frame by frame. While it is open, nothing else can be
+ * appended to the log.
+ *
  * <p>This class is not thread-safe.
  */
 final class PartialEntry {
@@ -21,19 +24,43 @@ final class PartialEntry {
     /**
      * Appends the next frame. Blocks until the log has buffer space.
      *
-     * @throws IllegalStateException if the frame does not continue the open entry, or contradicts the entry's size
+     * @throws IllegalStateException if the frame does not continue the open entry, or contradicts
+     *     the entry's size
      */
     void appendFrame(Frame frame) {
-        if (!(frame.payload() instanceof EntryPart part)) throw new IllegalStateException("The frame's payload is not an EntryPart: " + frame.payload());
+        if (!(frame.payload() instanceof EntryPart part)) {
+            throw new IllegalStateException(
+                    "The frame's payload is not an EntryPart: " + frame.payload());
+        }
         if (frame.index() == 0) {
             drop();
-            appender = log.begin(frame.lsn(), frame.entryEpoch(), part.type(), part.version(), part.entryBytes());
+            appender =
+                    log.begin(
+                            frame.lsn(),
+                            frame.entryEpoch(),
+                            part.type(),
+                            part.version(),
+                            part.entryBytes());
         }
         EntryAppender entry = appender;
-        if (entry == null) throw new IllegalStateException("Received frame " + frame.index() + " of entry " + frame.lsn() + ", but no entry is open");
+        if (entry == null) {
+            throw new IllegalStateException(
+                    "Received frame "
+                            + frame.index()
+                            + " of entry "
+                            + frame.lsn()
+                            + ", but no entry is open");
+        }
         entry.add(part.bytes());
         boolean complete = entry.bytes() == part.entryBytes();
-        if (complete != frame.last()) throw new IllegalStateException("The frames of entry " + frame.lsn() + " do not match its declared size of " + part.entryBytes() + " bytes");
+        if (complete != frame.last()) {
+            throw new IllegalStateException(
+                    "The frames of entry "
+                            + frame.lsn()
+                            + " do not match its declared size of "
+                            + part.entryBytes()
+                            + " bytes");
+        }
         if (complete) appender = null;
     }
 

@@ -8,18 +8,23 @@ import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogFrame;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.LogTrimmedException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Sends messages and log entries to one other member. A dedicated thread connects on demand, reads the log, and sends as fast as the connection allows. A slow member or disk therefore delays no other member.
+ * Sends messages and log entries to one other member. A dedicated thread connects on demand, reads
+ * the log, and sends as fast as the connection allows. A slow member or disk therefore delays no
+ * other member.
+ *
  * <p>Messages are dropped when the queue is full. The protocol resends the ones that it needs.
  */
 final class PeerSender implements AutoCloseable {
@@ -49,10 +54,14 @@ final class PeerSender implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(PeerSender.class);
     private static final int QUEUE_SIZE_MAX = 1024;
-    private static final long RECONNECT_BACKOFF_NANOS = Duration.ofMillis(100).toNanos(); // between connection attempts
-    private static final int RECONNECT_PROBES = 10; // a process that is being killed can still accept connections briefly
-    private static final long STABLE_CONNECTION_NANOS = Duration.ofSeconds(1).toNanos(); // a peer that rejects the API key closes the connection sooner than this
-    private static final long RECENT_FAILURE_NANOS = Duration.ofSeconds(3).toNanos(); // a sender with pending messages reconnects more often than this
+    // Between connection attempts.
+    private static final long RECONNECT_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
+    // A process that is being killed can still accept connections briefly.
+    private static final int RECONNECT_PROBES = 10;
+    // A peer that rejects the API key closes the connection sooner than this.
+    private static final long STABLE_CONNECTION_NANOS = Duration.ofSeconds(1).toNanos();
+    // A sender with pending messages reconnects more often than this.
+    private static final long RECENT_FAILURE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final MemberImage to;
     private final ReplicationPeers peers;
@@ -67,18 +76,21 @@ final class PeerSender implements AutoCloseable {
     private @Nullable Shipment shipment;
     private long shipmentCount;
     private long appendCount; // incremented whenever the log grows
-    private long drainedAtAppendCount = -1; // the value of that counter when the reader last reached the end of the log
+    // The value of that counter when the reader last reached the end of the log.
+    private long drainedAtAppendCount = -1;
     private ReplicationPeers.@Nullable Connection connection;
     private long attempt;
     private long endedAttempt;
     private long openedAt;
     private long endedAt;
     private boolean reached; // the current connection has reached the member
-    private int probesLeft; // reconnects left after a stable connection broke; a refused one shows that the member is down
+    // Reconnects left after a stable connection broke; a refused one shows that the member is down.
+    private int probesLeft;
     private String lastFailure = "";
     private boolean closed;
 
-    private @Nullable LogReader reader; // the reader and its shipment are confined to the sender thread
+    // The reader and its shipment are confined to the sender thread.
+    private @Nullable LogReader reader;
     private @Nullable Shipment readerShipment;
 
     /**
@@ -86,7 +98,12 @@ final class PeerSender implements AutoCloseable {
      *
      * @param nanos a monotonic clock such as {@link System#nanoTime}
      */
-    PeerSender(MemberImage to, ReplicationPeers peers, ReplicationPeers.Introduction introduction, Node node, LongSupplier nanos) {
+    PeerSender(
+            MemberImage to,
+            ReplicationPeers peers,
+            ReplicationPeers.Introduction introduction,
+            Node node,
+            LongSupplier nanos) {
         this.to = to;
         this.peers = peers;
         this.introduction = introduction;
@@ -107,7 +124,10 @@ final class PeerSender implements AutoCloseable {
         }
     }
 
-    /** Sends the log from the given LSN, including entries appended later. Replaces the previous shipment. */
+    /**
+     * Sends the log from the given LSN, including entries appended later. Replaces the previous
+     * shipment.
+     */
     void ship(Fence fence, long stream, Lsn from) {
         lock.lock();
         try {
@@ -140,12 +160,16 @@ final class PeerSender implements AutoCloseable {
         }
     }
 
-    /** Returns why the member was recently unreachable. Returns an empty string if the connection works or there was nothing to send. */
+    /**
+     * Returns why the member was recently unreachable. Returns an empty string if the connection
+     * works or there was nothing to send.
+     */
     String failureReason() {
         lock.lock();
         try {
             long now = nanos.getAsLong();
-            boolean works = connection != null && reached && now - openedAt >= STABLE_CONNECTION_NANOS;
+            boolean works =
+                    connection != null && reached && now - openedAt >= STABLE_CONNECTION_NANOS;
             boolean idle = connection == null && now - endedAt >= RECENT_FAILURE_NANOS;
             return works || idle ? "" : lastFailure;
         } finally {
@@ -199,30 +223,47 @@ final class PeerSender implements AutoCloseable {
         }
         if (closeReader) stopReading();
         if (closeReader || open == null) return true;
-        if (message != null) open.send(MessageWire.message(message));
-        else if (current != null) ship(current, appendsSeen, open);
+        if (message != null) {
+            open.send(MessageWire.message(message));
+        } else if (current != null) ship(current, appendsSeen, open);
         return true;
     }
 
-    /** Connects if necessary, and returns whether anything can be sent. A shipment alone opens no connection, because its stream starts with messages. The caller holds the lock. */
+    /**
+     * Connects if necessary, and returns whether anything can be sent. A shipment alone opens no
+     * connection, because its stream starts with messages. The caller holds the lock.
+     */
     private boolean hasWork() {
-        if (connection == null && needsConnection() && nanos.getAsLong() - openedAt >= RECONNECT_BACKOFF_NANOS) open();
-        return connection != null && connection.isReady() && (!queue.isEmpty() || shipment != null && drainedAtAppendCount < appendCount);
+        if (connection == null
+                && needsConnection()
+                && nanos.getAsLong() - openedAt >= RECONNECT_BACKOFF_NANOS) {
+            open();
+        }
+        return connection != null
+                && connection.isReady()
+                && (!queue.isEmpty() || shipment != null && drainedAtAppendCount < appendCount);
     }
 
     private boolean needsConnection() {
         return probesLeft > 0 || !queue.isEmpty();
     }
 
-    /** Returns whether the log reader is open without a shipment. An open file keeps its disk space even after the log deletes it. The caller holds the lock. */
+    /**
+     * Returns whether the log reader is open without a shipment. An open file keeps its disk space
+     * even after the log deletes it. The caller holds the lock.
+     */
     private boolean hasUnusedReader() {
         return shipment == null && reader != null;
     }
 
     private void await() {
         try {
-            if (connection == null && needsConnection()) workAvailable.awaitNanos(Math.max(1, RECONNECT_BACKOFF_NANOS - (nanos.getAsLong() - openedAt)));
-            else workAvailable.await();
+            if (connection == null && needsConnection()) {
+                workAvailable.awaitNanos(
+                        Math.max(1, RECONNECT_BACKOFF_NANOS - (nanos.getAsLong() - openedAt)));
+            } else {
+                workAvailable.await();
+            }
         } catch (InterruptedException ignored) {
             // Interrupts are not used to stop this thread.
         }
@@ -233,17 +274,21 @@ final class PeerSender implements AutoCloseable {
         reached = false;
         if (probesLeft > 0) probesLeft--;
         long number = ++attempt;
-        ReplicationPeers.Connection opened = peers.open(introduction, to, new ReplicationPeers.Listener() {
-            @Override
-            public void onReady() {
-                PeerSender.this.ready(number);
-            }
+        ReplicationPeers.Connection opened =
+                peers.open(
+                        introduction,
+                        to,
+                        new ReplicationPeers.Listener() {
+                            @Override
+                            public void onReady() {
+                                PeerSender.this.ready(number);
+                            }
 
-            @Override
-            public void onClosed(boolean refused, String reason) {
-                PeerSender.this.ended(number, refused, reason);
-            }
-        });
+                            @Override
+                            public void onClosed(boolean refused, String reason) {
+                                PeerSender.this.ended(number, refused, reason);
+                            }
+                        });
         connection = endedAttempt == number ? null : opened;
     }
 
@@ -264,8 +309,11 @@ final class PeerSender implements AutoCloseable {
             if (closed || number != attempt) return;
             endedAttempt = number;
             endedAt = nanos.getAsLong();
-            if (refused) probesLeft = 0;
-            else if (reached && endedAt - openedAt >= STABLE_CONNECTION_NANOS) probesLeft = RECONNECT_PROBES;
+            if (refused) {
+                probesLeft = 0;
+            } else if (reached && endedAt - openedAt >= STABLE_CONNECTION_NANOS) {
+                probesLeft = RECONNECT_PROBES;
+            }
             connection = null;
             queue.clear(); // queued messages would be outdated by the time of the next connection
             changed = !reason.equals(lastFailure);
@@ -274,7 +322,12 @@ final class PeerSender implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        if (changed) log.atInfo().addKeyValue("member", to).addKeyValue("reason", reason).log("connection to member closed");
+        if (changed) {
+            log.atInfo()
+                    .addKeyValue("member", to)
+                    .addKeyValue("reason", reason)
+                    .log("connection to member closed");
+        }
         if (refused) node.onConnectionRefused(to);
     }
 
@@ -287,10 +340,14 @@ final class PeerSender implements AutoCloseable {
             }
             LogFrame frame = reader.nextFrame();
             Lsn committed = node.committed();
-            // If the shipment was cancelled, the frame may belong to a new primary's log, which has replaced this node's entries.
+            // If the shipment was cancelled, the frame may belong to a new primary's log, which has
+            // replaced this node's entries.
             if (!isCurrent(current)) return;
-            if (frame != null) open.send(MessageWire.message(message(current, frame, committed)));
-            else markDrained(current, appendsSeen);
+            if (frame != null) {
+                open.send(MessageWire.message(message(current, frame, committed)));
+            } else {
+                markDrained(current, appendsSeen);
+            }
         } catch (LogTrimmedException trimmed) {
             endShipment(current);
             node.onLogTrimmed();
@@ -312,11 +369,19 @@ final class PeerSender implements AutoCloseable {
         }
     }
 
-    private static ReplicationMessage.Frame message(Shipment current, LogFrame frame, Lsn committed) {
+    private static ReplicationMessage.Frame message(
+            Shipment current, LogFrame frame, Lsn committed) {
         // The write id is omitted, because the engine detects duplicates when it applies the entry.
         return new ReplicationMessage.Frame(
-                current.fence(), current.stream(), frame.lsn(), frame.epoch(), frame.index(), frame.last(), null,
-                new EntryPart(frame.type(), frame.version(), frame.entryBytes(), frame.payload()), committed);
+                current.fence(),
+                current.stream(),
+                frame.lsn(),
+                frame.epoch(),
+                frame.index(),
+                frame.last(),
+                null,
+                new EntryPart(frame.type(), frame.version(), frame.entryBytes(), frame.payload()),
+                committed);
     }
 
     private void markDrained(Shipment current, long appendsSeen) {

@@ -4,6 +4,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,20 +42,23 @@ final class PeerSenders implements AutoCloseable {
     /** Returns the unreachable members, as a map from address to reason. */
     Map<String, String> failureReasons() {
         var failureReasons = new TreeMap<String, String>();
-        byMember.forEach((member, sender) -> {
-            String reason = sender.failureReason();
-            if (!reason.isEmpty()) failureReasons.put(member.uri(), reason);
-        });
+        byMember.forEach(
+                (member, sender) -> {
+                    String reason = sender.failureReason();
+                    if (!reason.isEmpty()) failureReasons.put(member.uri(), reason);
+                });
         return failureReasons;
     }
 
     /** Closes the senders to all members that are not in the list. */
     void retainOnly(List<MemberImage> members) {
-        byMember.entrySet().removeIf(each -> {
-            if (members.contains(each.getKey())) return false;
-            each.getValue().close();
-            return true;
-        });
+        byMember.entrySet()
+                .removeIf(
+                        each -> {
+                            if (members.contains(each.getKey())) return false;
+                            each.getValue().close();
+                            return true;
+                        });
     }
 
     private PeerSender senderFor(MemberImage member) {

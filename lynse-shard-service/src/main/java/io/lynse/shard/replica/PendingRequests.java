@@ -1,6 +1,7 @@
 package io.lynse.shard.replica;
 
 import io.lynse.shard.replication.RequestResult;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -11,12 +11,16 @@ import io.lynse.storage.apply.AdmittedEntry;
 import io.lynse.storage.apply.ReplicatedLog;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
 /**
- * A client's write that is passing through the protocol. Its result completes as soon as the entry is applied, unless the protocol reports a failure first.
+ * A client's write that is passing through the protocol. Its result completes as soon as the entry
+ * is applied, unless the protocol reports a failure first.
+ *
  * <p>Except for the result, it is confined to the driver thread.
  */
 final class PendingWrite implements Payload {
@@ -31,7 +35,8 @@ final class PendingWrite implements Payload {
      * Reserves capacity for the entry in the log, waiting briefly if necessary.
      *
      * @param log the log to append to
-     * @param memory the memory that holds the entry; it is retained until the log no longer needs it
+     * @param memory the memory that holds the entry; it is retained until the log no longer needs
+     *     it
      * @throws LynseException as {@link ReplicatedLog#admit}
      */
     PendingWrite(ReplicatedLog log, ParsedEntry entry, RequestMemory memory) {
@@ -45,7 +50,10 @@ final class PendingWrite implements Payload {
         return result;
     }
 
-    /** Returns whether the given log admitted this write. That is false if a snapshot has replaced the log since. */
+    /**
+     * Returns whether the given log admitted this write. That is false if a snapshot has replaced
+     * the log since.
+     */
     boolean wasAdmittedBy(ReplicatedLog current) {
         return log == current;
     }
@@ -53,10 +61,11 @@ final class PendingWrite implements Payload {
     void append(Lsn lsn, Epoch epoch) {
         CompletableFuture<ApplyResult> applied = log.append(lsn, epoch, admitted);
         appended = true;
-        applied.whenComplete((done, failed) -> {
-            memory.release();
-            complete(done, failed);
-        });
+        applied.whenComplete(
+                (done, failed) -> {
+                    memory.release();
+                    complete(done, failed);
+                });
     }
 
     void onReply(RequestResult reply) {
@@ -64,9 +73,11 @@ final class PendingWrite implements Payload {
             case RequestResult.Written _ -> {
                 if (!appended) completeFromCache();
             }
-            case RequestResult.Unknown(String reason) -> fail(new LynseError.OutcomeUnknown(reason));
+            case RequestResult.Unknown(String reason) ->
+                    fail(new LynseError.OutcomeUnknown(reason));
             case RequestResult.Rejected(LynseError error) -> fail(error);
-            case RequestResult.Readable _ -> throw new IllegalStateException("Unexpected read result for a write request");
+            case RequestResult.Readable _ ->
+                    throw new IllegalStateException("Unexpected read result for a write request");
         }
         releaseUnlessAppended();
     }
@@ -80,13 +91,24 @@ final class PendingWrite implements Payload {
     /** Completes a retry with the cached result of the original entry. */
     private void completeFromCache() {
         CompletableFuture<ApplyResult> original = log.duplicateResult(admitted.entry());
-        if (original == null) fail(new LynseError.OutcomeUnknown("The write was applied, but its result is no longer cached"));
-        else original.whenComplete(this::complete);
+        if (original == null) {
+            fail(
+                    new LynseError.OutcomeUnknown(
+                            "The write was applied, but its result is no longer cached"));
+        } else {
+            original.whenComplete(this::complete);
+        }
     }
 
     private void complete(@Nullable ApplyResult done, @Nullable Throwable failed) {
-        if (done != null) result.complete(done);
-        else if (failed != null) result.completeExceptionally(failed instanceof CompletionException && failed.getCause() != null ? failed.getCause() : failed);
+        if (done != null) {
+            result.complete(done);
+        } else if (failed != null) {
+            result.completeExceptionally(
+                    failed instanceof CompletionException && failed.getCause() != null
+                            ? failed.getCause()
+                            : failed);
+        }
     }
 
     private void fail(LynseError error) {

@@ -28,23 +28,30 @@ import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.snapshot.SnapshotContents;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/** Runs the protocol core and executes its effects, in order, on the log, the disk, the network and the metadata. Methods run on the {@link MemberLoop} thread unless they say otherwise. */
+/**
+ * Runs the protocol core and executes its effects, in order, on the log, the disk, the network and
+ * the metadata. Methods run on the {@link MemberLoop} thread unless they say otherwise.
+ */
 final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Duration PRIMARY_CONTACT_TIMEOUT = Duration.ofSeconds(1); // a few heartbeat intervals
-    private static final int TICKS_PER_COLLECTION_CHECK = 20; // the collections are checked once in this many ticks
+    // A few heartbeat intervals.
+    private static final Duration PRIMARY_CONTACT_TIMEOUT = Duration.ofSeconds(1);
+    // The collections are checked once in this many ticks.
+    private static final int TICKS_PER_COLLECTION_CHECK = 20;
 
     private static final Logger log = LoggerFactory.getLogger(RunningMember.class);
 
@@ -62,18 +69,29 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     private volatile @Nullable String failure; // null while replication is running
     private volatile @Nullable Fence readableFence;
 
-    RunningMember(MemberCore core, MemberLoop loop, NodeMembership membership, LocalStorageState storageState, ReplicationPeers peers, GroupMetadata metadata, LongSupplier nanos) {
+    RunningMember(
+            MemberCore core,
+            MemberLoop loop,
+            NodeMembership membership,
+            LocalStorageState storageState,
+            ReplicationPeers peers,
+            GroupMetadata metadata,
+            LongSupplier nanos) {
         this.core = core;
         this.loop = loop;
         this.membership = membership;
         this.storageState = storageState;
         this.nanos = nanos;
-        this.senders = new PeerSenders(to -> new PeerSender(to, peers, introduction(), this, nanos));
+        this.senders =
+                new PeerSenders(to -> new PeerSender(to, peers, introduction(), this, nanos));
         this.metadataRequests = new MetadataRequests(metadata, loop::execute, this::on);
         this.storage = new CurrentStorage(loop, storageState.log());
     }
 
-    /** Returns the fence with which a default read is served immediately, or null if there is none. This method is thread-safe. */
+    /**
+     * Returns the fence with which a default read is served immediately, or null if there is none.
+     * This method is thread-safe.
+     */
     @Nullable Fence readableFence() {
         return readableFence;
     }
@@ -81,25 +99,51 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     /** Processes a view, and returns why it was rejected, or empty if it was not. */
     Optional<String> onView(GroupView view, String uri) {
         Optional<String> rejection = Optional.ofNullable(core.viewRejectionReason(view, uri));
-        if (rejection.isEmpty()) metadataRequests.updateOwners(view); // a rejected view may name the owners of another cluster, which has its own group of this name
-        // Without metadata owners, the primary must not add replicas to the in-sync set, because it could never remove them.
+        // A rejected view may name the owners of another cluster, which has its own group of this
+        // name.
+        if (rejection.isEmpty()) metadataRequests.updateOwners(view);
+        // Without metadata owners, the primary must not add replicas to the in-sync set, because it
+        // could never remove them.
         boolean noOwners = view.owners().isEmpty();
-        GroupView effectiveView = noOwners ? view.withReplicas(view.replicas().stream().filter(replica -> replica.state() == ReplicaState.ACTIVE).toList()) : view;
+        GroupView effectiveView =
+                noOwners
+                        ? view.withReplicas(
+                                view.replicas().stream()
+                                        .filter(replica -> replica.state() == ReplicaState.ACTIVE)
+                                        .toList())
+                        : view;
         on(new Event.ViewReceived(effectiveView, uri));
         return rejection;
     }
 
-    /** Returns the fatal error that stopped replication until a restart, or null if there is none. This method is thread-safe. */
+    /**
+     * Returns the fatal error that stopped replication until a restart, or null if there is none.
+     * This method is thread-safe.
+     */
     @Nullable String failure() {
         return failure;
     }
 
-    /** Returns the member's status. A member with a corrupt collection reports its data as damaged, so that an intact in-sync member is promoted before any data is discarded. A replica that has lost contact with its primary still reports its data as intact, because it may have to take over and lacks only that collection. */
+    /**
+     * Returns the member's status. A member with a corrupt collection reports its data as damaged,
+     * so that an intact in-sync member is promoted before any data is discarded. A replica that has
+     * lost contact with its primary still reports its data as intact, because it may have to take
+     * over and lacks only that collection.
+     */
     MemberReport report() {
         MemberReport status = core.report(nanos.getAsLong());
-        boolean mayHaveToTakeOver = status.role() == Role.REPLICA && status.sincePrimaryContact().compareTo(PRIMARY_CONTACT_TIMEOUT) >= 0;
-        String corruption = status.integrity() != DataIntegrity.WHOLE ? null : storageState.corruptCollections();
-        return corruption == null ? status : status.withMissingData(corruption, mayHaveToTakeOver ? DataIntegrity.WHOLE : DataIntegrity.DAMAGED);
+        boolean mayHaveToTakeOver =
+                status.role() == Role.REPLICA
+                        && status.sincePrimaryContact().compareTo(PRIMARY_CONTACT_TIMEOUT) >= 0;
+        String corruption =
+                status.integrity() != DataIntegrity.WHOLE
+                        ? null
+                        : storageState.corruptCollections();
+        return corruption == null
+                ? status
+                : status.withMissingData(
+                        corruption,
+                        mayHaveToTakeOver ? DataIntegrity.WHOLE : DataIntegrity.DAMAGED);
     }
 
     /** Returns the members that this node cannot reach, as a map from address to reason. */
@@ -107,23 +151,39 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         return senders.failureReasons();
     }
 
-    /** Starts or cancels a switchover. Returns false, and does nothing, if this node is not the primary of the given epoch. */
+    /**
+     * Starts or cancels a switchover. Returns false, and does nothing, if this node is not the
+     * primary of the given epoch.
+     */
     boolean handOver(Fence fence, boolean begin) {
         if (!core.runtimeState().isLeading(fence.epoch())) return false;
         on(new Event.HandOver(begin));
         return true;
     }
 
-    /** Marks the local data for rebuild. Returns false, and does nothing, unless this node is a replica of the given group and epoch. */
+    /**
+     * Marks the local data for rebuild. Returns false, and does nothing, unless this node is a
+     * replica of the given group and epoch.
+     */
     boolean markForRebuild(Fence fence) {
         RuntimeState current = core.runtimeState();
         PersistentState.Assignment assignment = current.persistent().assignment();
-        boolean follows = assignment != null && assignment.view().group().equals(fence.group()) && current.persistent().seenEpoch().equals(fence.epoch()) && current.leadingEpoch().equals(Epoch.NONE);
-        if (follows) on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, "an operator requested a rebuild"));
+        boolean follows =
+                assignment != null
+                        && assignment.view().group().equals(fence.group())
+                        && current.persistent().seenEpoch().equals(fence.epoch())
+                        && current.leadingEpoch().equals(Epoch.NONE);
+        if (follows) {
+            on(
+                    new Event.CorruptionDetected(
+                            DataIntegrity.DAMAGED, "an operator requested a rebuild"));
+        }
         return follows;
     }
 
-    /** Returns whether this node is a primary with in-sync replicas, any of which could be promoted. */
+    /**
+     * Returns whether this node is a primary with in-sync replicas, any of which could be promoted.
+     */
     boolean hasInSyncReplicas() {
         MemberCore.InSyncMembers leading = core.leading();
         return leading != null && leading.members().size() > 1;
@@ -134,25 +194,44 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         return core.isPrimaryWithoutInSyncReplicas();
     }
 
-    void write(Fence fence, PendingWrite write, @Nullable RequestKey id, int frames, long deadlineNanos) {
+    void write(
+            Fence fence,
+            PendingWrite write,
+            @Nullable RequestKey id,
+            int frames,
+            long deadlineNanos) {
         if (!storage.owns(write)) {
-            write.onReply(new RequestResult.Rejected(new LynseError.Unavailable("this node's data was just replaced by a snapshot from another member", RETRY_AFTER)));
+            write.onReply(
+                    new RequestResult.Rejected(
+                            new LynseError.Unavailable(
+                                    "this node's data was just replaced by a snapshot from another"
+                                            + " member",
+                                    RETRY_AFTER)));
             return;
         }
         long request = requests.add(write::onReply, write::abandon);
         on(new Event.Write(request, fence, id, write, frames, deadlineNanos));
     }
 
-    void read(Fence fence, Event.Consistency consistency, long deadlineNanos, Consumer<RequestResult> onReply, Consumer<String> onAbandoned) {
+    void read(
+            Fence fence,
+            Event.Consistency consistency,
+            long deadlineNanos,
+            Consumer<RequestResult> onReply,
+            Consumer<String> onAbandoned) {
         on(new Event.Read(requests.add(onReply, onAbandoned), fence, consistency, deadlineNanos));
     }
 
     void onMessage(MemberImage from, ReplicationMessage message) {
-        // On a full disk, appending would block this thread. The frame is dropped instead, and the primary resends it.
+        // On a full disk, appending would block this thread. The frame is dropped instead, and the
+        // primary resends it.
         LogSession current = storage.current();
         if (message instanceof Frame && (current == null || current.log().isStalled())) return;
         on(new Event.Received(from, message));
-        if (message instanceof Ack ack && current != null && current == storage.current() && ack.epoch().equals(core.runtimeState().leadingEpoch())) {
+        if (message instanceof Ack ack
+                && current != null
+                && current == storage.current()
+                && ack.epoch().equals(core.runtimeState().leadingEpoch())) {
             current.followers().confirmed(from, ack.durable());
         }
     }
@@ -176,10 +255,18 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         if (first != null) on(new Event.Trimmed(first));
     }
 
-    /** Marks the local data for rebuild if a collection is corrupt and this node is in contact with a primary. A primary never does so, even after a restart, because no other member may be left. Its data becomes intact again if an operator drops the collection or restores its files. */
+    /**
+     * Marks the local data for rebuild if a collection is corrupt and this node is in contact with
+     * a primary. A primary never does so, even after a restart, because no other member may be
+     * left. Its data becomes intact again if an operator drops the collection or restores its
+     * files.
+     */
     private void checkCollections() {
         String corruption = storageState.corruptCollections();
-        if (corruption != null && core.hasPrimaryContact(PRIMARY_CONTACT_TIMEOUT, nanos.getAsLong())) on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, corruption));
+        if (corruption != null
+                && core.hasPrimaryContact(PRIMARY_CONTACT_TIMEOUT, nanos.getAsLong())) {
+            on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, corruption));
+        }
     }
 
     @Override
@@ -190,7 +277,11 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         readableFence = null;
         storageState.rebuild().cancelUnless(null);
         for (Effect effect : core.on(new Event.DiskFailed(reason), nanos.getAsLong())) {
-            if (effect instanceof Effect.Reply || effect instanceof Effect.LogMessage || effect instanceof Effect.StopShipping) execute(effect);
+            if (effect instanceof Effect.Reply
+                    || effect instanceof Effect.LogMessage
+                    || effect instanceof Effect.StopShipping) {
+                execute(effect);
+            }
         }
         requests.abandonAll(reason);
     }
@@ -198,51 +289,86 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     private void execute(Effect effect) {
         switch (effect) {
             case Effect.Persist(PersistentState persistent) -> persist(persistent);
-            case Effect.Append(Lsn lsn, Epoch epoch, _, var payload, _) -> append(lsn, epoch, (PendingWrite) payload);
+            case Effect.Append(Lsn lsn, Epoch epoch, _, var payload, _) ->
+                    append(lsn, epoch, (PendingWrite) payload);
             case Effect.Fsync _ -> storage.log().requestSync();
-            case Effect.AppendFrame(Frame frame) -> storage.require().partialEntry().appendFrame(frame);
+            case Effect.AppendFrame(Frame frame) ->
+                    storage.require().partialEntry().appendFrame(frame);
             case Effect.Truncate(Lsn from) -> storage.truncate(from);
             case Effect.Apply(Lsn upTo) -> storage.commit(upTo);
             case Effect.Send(var to, var message) -> senders.send(to, message);
             case Effect.Ship(var to, var fence, long stream, Lsn from) -> {
-                storage.dropPartialEntry(); // a partial entry from an earlier primary is not part of this primary's log
+                // A partial entry from an earlier primary is not part of this primary's log.
+                storage.dropPartialEntry();
                 storage.require().followers().register(to);
                 senders.ship(to, fence, stream, from);
             }
             case Effect.StopShipping(var to) -> senders.stopShipping(to);
-            case Effect.Propose(var command) -> metadataRequests.submit(assignment().view().group(), command);
+            case Effect.Propose(var command) ->
+                    metadataRequests.submit(assignment().view().group(), command);
             case Effect.ReadGroup _ -> metadataRequests.submit(assignment().view().group(), null);
             case Effect.Reply(long request, var answer) -> requests.complete(request, answer);
             case Effect.LogMessage logMessage -> logMessage(logMessage);
-            case Effect.FetchSnapshot(var from, var epoch, long stream) -> fetch(from, epoch, stream);
+            case Effect.FetchSnapshot(var from, var epoch, long stream) ->
+                    fetch(from, epoch, stream);
             case Effect.InstallSnapshot(_, long stream) -> install(stream);
-            case Effect.MarkForRebuild(var state, String reason) -> DiskFullRetry.run(() -> storageState.markForRebuild(new RebuildMarker(state, reason)), loop::backOff);
+            case Effect.MarkForRebuild(var state, String reason) ->
+                    DiskFullRetry.run(
+                            () -> storageState.markForRebuild(new RebuildMarker(state, reason)),
+                            loop::backOff);
             case Effect.AppendChecksum(Lsn lsn, Epoch epoch) -> {
                 storage.appendChecksum(lsn, epoch);
                 senders.onLogAppended();
             }
-            case Effect.Verify(Lsn lsn) -> storage.verify(lsn, storageState.storage().requestScrub());
+            case Effect.Verify(Lsn lsn) ->
+                    storage.verify(lsn, storageState.storage().requestScrub());
         }
     }
 
     private void fetch(MemberImage from, Epoch epoch, long stream) {
         Fence fence = new Fence(assignment().view().group(), epoch);
-        Consumer<SnapshotContents> fetched = contents -> loop.enqueue(new Event.SnapshotFetched(
-                epoch, stream, new MemberLog.Recovered(contents.firstLsn(), new EpochHistory(contents.epochs()), contents.applied(), Map.of(), Map.of())));
-        storageState.rebuild().fetch(from.uri(), fence, stream, fetched, cause -> loop.execute(() -> onFailure(cause)));
+        Consumer<SnapshotContents> fetched =
+                contents ->
+                        loop.enqueue(
+                                new Event.SnapshotFetched(
+                                        epoch,
+                                        stream,
+                                        new MemberLog.Recovered(
+                                                contents.firstLsn(),
+                                                new EpochHistory(contents.epochs()),
+                                                contents.applied(),
+                                                Map.of(),
+                                                Map.of())));
+        storageState
+                .rebuild()
+                .fetch(
+                        from.uri(),
+                        fence,
+                        stream,
+                        fetched,
+                        cause -> loop.execute(() -> onFailure(cause)));
     }
 
     private void install(long stream) {
         storage.detach();
         storageState.rebuild().install(stream);
         ReplicatedLog current = storageState.log();
-        if (current == null) throw new IllegalStateException("Cannot open the engine from the installed snapshot: " + storageState.lostReason());
+        if (current == null) {
+            throw new IllegalStateException(
+                    "Cannot open the engine from the installed snapshot: "
+                            + storageState.lostReason());
+        }
         storage.attach(current);
     }
 
     private void persist(PersistentState persistent) {
         RuntimeState current = core.runtimeState();
-        DiskFullRetry.run(() -> membership.transitionTo(new RuntimeState(current.self(), persistent, current.leadingEpoch())), loop::backOff);
+        DiskFullRetry.run(
+                () ->
+                        membership.transitionTo(
+                                new RuntimeState(
+                                        current.self(), persistent, current.leadingEpoch())),
+                loop::backOff);
         PersistentState.Assignment assignment = persistent.assignment();
         if (assignment == null) return;
         List<MemberImage> members = assignment.view().members();
@@ -259,19 +385,27 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
     }
 
     private void logMessage(Effect.LogMessage logMessage) {
-        var event = log.atLevel(logMessage.urgent() ? Level.WARN : Level.INFO).addKeyValue("epoch_seen", core.runtimeState().persistent().seenEpoch());
-        (logMessage.member() == null ? event : event.addKeyValue("member", logMessage.member())).log(logMessage.message());
+        var event =
+                log.atLevel(logMessage.urgent() ? Level.WARN : Level.INFO)
+                        .addKeyValue("epoch_seen", core.runtimeState().persistent().seenEpoch());
+        (logMessage.member() == null ? event : event.addKeyValue("member", logMessage.member()))
+                .log(logMessage.message());
     }
 
     private PersistentState.Assignment assignment() {
         PersistentState.Assignment assignment = core.runtimeState().persistent().assignment();
-        if (assignment == null) throw new IllegalStateException("This node is not a member of any shard group");
+        if (assignment == null) {
+            throw new IllegalStateException("This node is not a member of any shard group");
+        }
         return assignment;
     }
 
     private ReplicationPeers.Introduction introduction() {
         PersistentState.Assignment assignment = assignment();
-        return new ReplicationPeers.Introduction(assignment.view().clusterId(), assignment.view().group(), new MemberImage(assignment.uri(), core.runtimeState().self()));
+        return new ReplicationPeers.Introduction(
+                assignment.view().clusterId(),
+                assignment.view().group(),
+                new MemberImage(assignment.uri(), core.runtimeState().self()));
     }
 
     /** Releases resources. Must be called after the loop has stopped. */
@@ -310,15 +444,22 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
 
     @Override
     public void onLogCorrupted(Lsn at, String reason) {
-        loop.execute(() -> {
-            LogSession current = storage.current();
-            if (current == null || !current.log().skipCorruptEntry(at)) {
-                onFailure(new IllegalStateException(reason));
-                return;
-            }
-            // The entries are already in this node's data files. Only lagging followers need them, and those can fetch a snapshot.
-            log.atWarn().addKeyValue("lsn", at).addKeyValue("reason", reason).log("skipped corrupt log entries; followers that need them will be rebuilt from a snapshot");
-            poll();
-        });
+        loop.execute(
+                () -> {
+                    LogSession current = storage.current();
+                    if (current == null || !current.log().skipCorruptEntry(at)) {
+                        onFailure(new IllegalStateException(reason));
+                        return;
+                    }
+                    // The entries are already in this node's data files. Only lagging followers
+                    // need them, and those can fetch a snapshot.
+                    log.atWarn()
+                            .addKeyValue("lsn", at)
+                            .addKeyValue("reason", reason)
+                            .log(
+                                    "skipped corrupt log entries; followers that need them will be"
+                                            + " rebuilt from a snapshot");
+                    poll();
+                });
     }
 }

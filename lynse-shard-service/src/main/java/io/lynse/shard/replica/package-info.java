@@ -1,4 +1,7 @@
-/** Runs the replication protocol on a real node. One thread drives the core and executes its effects on the log, the network and the metadata. See README.md in this package. */
+/**
+ * Runs the replication protocol on a real node. One thread drives the core and executes its effects
+ * on the log, the network and the metadata. See README.md in this package.
+ */
 @NullMarked
 package io.lynse.shard.replica;
 

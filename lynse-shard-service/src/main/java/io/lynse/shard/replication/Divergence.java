@@ -2,13 +2,16 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The members whose rows differ from the primary's, although all files are intact and no member is outvoted. An operator decides which replica to rebuild.
+ * The members whose rows differ from the primary's, although all files are intact and no member is
+ * outvoted. An operator decides which replica to rebuild.
  *
  * @param lsn the LSN at which the difference was last observed
  * @param members the members that differ from the primary

@@ -1,6 +1,7 @@
 package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
+
 import java.util.ArrayList;
 import java.util.List;
 

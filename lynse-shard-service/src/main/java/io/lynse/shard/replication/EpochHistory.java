@@ -3,10 +3,15 @@ package io.lynse.shard.replication;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.EpochEnd;
+
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last LSN that each epoch wrote to a log, in ascending order. The pair (epoch, LSN) identifies an entry and all entries before it. Two logs that share an epoch are therefore identical up to the lower of their end LSNs for that epoch. */
+/**
+ * The last LSN that each epoch wrote to a log, in ascending order. The pair (epoch, LSN) identifies
+ * an entry and all entries before it. Two logs that share an epoch are therefore identical up to
+ * the lower of their end LSNs for that epoch.
+ */
 public record EpochHistory(List<EpochEnd> ends) {
 
     public static final EpochHistory EMPTY = new EpochHistory(List.of());
@@ -14,8 +19,10 @@ public record EpochHistory(List<EpochEnd> ends) {
     public EpochHistory {
         ends = List.copyOf(ends);
         for (int i = 1; i < ends.size(); i++) {
-            if (ends.get(i - 1).epoch().compareTo(ends.get(i).epoch()) >= 0 || ends.get(i - 1).last().compareTo(ends.get(i).last()) >= 0) {
-                throw new IllegalArgumentException("Epochs and their end LSNs must be strictly ascending: " + ends);
+            if (ends.get(i - 1).epoch().compareTo(ends.get(i).epoch()) >= 0
+                    || ends.get(i - 1).last().compareTo(ends.get(i).last()) >= 0) {
+                throw new IllegalArgumentException(
+                        "Epochs and their end LSNs must be strictly ascending: " + ends);
             }
         }
     }
@@ -32,11 +39,13 @@ public record EpochHistory(List<EpochEnd> ends) {
     /**
      * Returns this history with one entry appended.
      *
-     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is lower than the last epoch
+     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is lower than
+     *     the last epoch
      */
     EpochHistory withEntry(Epoch epoch, Lsn lsn) {
         if (!lsn.equals(last().next()) || epoch.compareTo(lastEpoch()) < 0) {
-            throw new IllegalArgumentException("entry " + lsn + " of epoch " + epoch + " does not follow " + ends);
+            throw new IllegalArgumentException(
+                    "entry " + lsn + " of epoch " + epoch + " does not follow " + ends);
         }
         var longer = new ArrayList<>(ends);
         if (epoch.equals(lastEpoch())) longer.removeLast();
@@ -56,11 +65,17 @@ public record EpochHistory(List<EpochEnd> ends) {
         return new EpochHistory(shorter);
     }
 
-    /** Returns the last LSN that a follower's log shares with the primary's: the lower of the two end LSNs of their last common epoch (rule 4). Both ends are needed, because the follower may have left that epoch earlier or later than the primary. */
+    /**
+     * Returns the last LSN that a follower's log shares with the primary's: the lower of the two
+     * end LSNs of their last common epoch (rule 4). Both ends are needed, because the follower may
+     * have left that epoch earlier or later than the primary.
+     */
     static Lsn lastSharedLsn(EpochHistory follower, EpochHistory primary) {
         for (EpochEnd primaryEnd : primary.ends().reversed()) {
             for (EpochEnd followerEnd : follower.ends()) {
-                if (followerEnd.epoch().equals(primaryEnd.epoch())) return min(followerEnd.last(), primaryEnd.last());
+                if (followerEnd.epoch().equals(primaryEnd.epoch())) {
+                    return min(followerEnd.last(), primaryEnd.last());
+                }
             }
         }
         return Lsn.NONE;

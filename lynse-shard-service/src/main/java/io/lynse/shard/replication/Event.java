@@ -7,6 +7,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.GroupView;
+
 import org.jspecify.annotations.Nullable;
 
 /** An input to {@link MemberCore}. */
@@ -19,10 +20,16 @@ public sealed interface Event {
      */
     record ViewReceived(GroupView view, String uri) implements Event {}
 
-    /** The metadata returned the current state of the group, after a linearizable read or an accepted or rejected proposal. */
+    /**
+     * The metadata returned the current state of the group, after a linearizable read or an
+     * accepted or rejected proposal.
+     */
     record GroupRead(ShardGroupImage group) implements Event {}
 
-    /** The metadata did not respond in time. The proposal may have been accepted, or may be accepted later or never. */
+    /**
+     * The metadata did not respond in time. The proposal may have been accepted, or may be accepted
+     * later or never.
+     */
     record GroupUnknown() implements Event {}
 
     /**
@@ -32,34 +39,59 @@ public sealed interface Event {
      * @param writeId the deduplication id, or null if the request is never retried
      * @param frames the number of frames in the entry
      */
-    record Write(long request, Fence fence, @Nullable RequestKey writeId, Payload payload, int frames, long deadlineNanos) implements Event {}
+    record Write(
+            long request,
+            Fence fence,
+            @Nullable RequestKey writeId,
+            Payload payload,
+            int frames,
+            long deadlineNanos)
+            implements Event {}
 
-    record Read(long request, Fence fence, Consistency consistency, long deadlineNanos) implements Event {}
+    record Read(long request, Fence fence, Consistency consistency, long deadlineNanos)
+            implements Event {}
 
     enum Consistency {
-        /** Served by the primary, or by an in-sync replica after a confirmation from the primary. */
+        /**
+         * Served by the primary, or by an in-sync replica after a confirmation from the primary.
+         */
         DEFAULT,
         /** Served by the primary after the whole in-sync set has confirmed its epoch. */
         STRONG,
-        /** Served from the entries that the member knows to be committed, which may be outdated. This is the fallback when no promotion is possible. Only a member that was in sync in its latest view serves it. */
+        /**
+         * Served from the entries that the member knows to be committed, which may be outdated.
+         * This is the fallback when no promotion is possible. Only a member that was in sync in its
+         * latest view serves it.
+         */
         UNCONFIRMED
     }
 
-    /** The log is durable up to this LSN. This event is never delivered for an fsync that was requested before an {@link Effect.Truncate} or {@link Effect.InstallSnapshot}. */
+    /**
+     * The log is durable up to this LSN. This event is never delivered for an fsync that was
+     * requested before an {@link Effect.Truncate} or {@link Effect.InstallSnapshot}.
+     */
     record Fsynced(Lsn upTo) implements Event {}
 
     record Applied(Lsn lsn, @Nullable RequestKey writeId, Outcome outcome) implements Event {}
 
-    /** A checksum entry was applied, and this is the checksum of the state at that entry. This event is never delivered for a state from before an {@link Effect.InstallSnapshot}. */
+    /**
+     * A checksum entry was applied, and this is the checksum of the state at that entry. This event
+     * is never delivered for a state from before an {@link Effect.InstallSnapshot}.
+     */
     record ChecksumComputed(Lsn lsn, Checksum checksum) implements Event {}
 
-    /** All local files and rows were verified after the checksum at this LSN was computed, and are intact. */
+    /**
+     * All local files and rows were verified after the checksum at this LSN was computed, and are
+     * intact.
+     */
     record Verified(Lsn lsn) implements Event {}
 
     /**
-     * The local data is corrupt, or an operator has marked it for rebuild. This is also the first event on a node that starts with such data.
+     * The local data is corrupt, or an operator has marked it for rebuild. This is also the first
+     * event on a node that starts with such data.
      *
-     * @param state any state except intact; if the data is lost, the core discards the log state that it was created with
+     * @param state any state except intact; if the data is lost, the core discards the log state
+     *     that it was created with
      */
     record CorruptionDetected(DataIntegrity state, String reason) implements Event {}
 
@@ -82,7 +114,8 @@ public sealed interface Event {
     record SnapshotFetched(Epoch epoch, long stream, MemberLog.Recovered found) implements Event {}
 
     /**
-     * Starts or cancels a planned switchover. During a switchover the primary rejects new writes, so that all entries become committed.
+     * Starts or cancels a planned switchover. During a switchover the primary rejects new writes,
+     * so that all entries become committed.
      *
      * @param begin true to start the switchover, false to cancel it
      */

@@ -12,11 +12,16 @@ import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationMessage.Gap;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
- * The replica's end of one replication stream from the primary of the current epoch. The follower acknowledges and applies only entries that are reconciled with that primary and durable on its own disk (rules 7 and 8).
+ * The replica's end of one replication stream from the primary of the current epoch. The follower
+ * acknowledges and applies only entries that are reconciled with that primary and durable on its
+ * own disk (rules 7 and 8).
+ *
  * <p>Owned by one {@link MemberCore}.
  */
 final class Follower {
@@ -24,7 +29,9 @@ final class Follower {
     private enum Phase {
         REPORTED,
         RUNNING,
-        /** The local data is corrupt or marked for rebuild. The follower accepts only a snapshot. */
+        /**
+         * The local data is corrupt or marked for rebuild. The follower accepts only a snapshot.
+         */
         CORRUPT,
         FETCHING_SNAPSHOT
     }
@@ -44,19 +51,30 @@ final class Follower {
     private Lsn inherited = Lsn.NONE; // the end of the primary's log when its epoch began
     private boolean ackThrottled;
     private int framesReceived; // frames of the next entry that have been received
-    private @Nullable Lsn missing; // the entry last requested with a Gap, and the frames of it received by then
+    // The entry last requested with a Gap, and the frames of it received by then.
+    private @Nullable Lsn missing;
     private int missingFrames;
     private long gapRequestedAt;
     private boolean refused; // a connection to the primary was refused after its last message
     private @Nullable Compare lastCompare; // the latest comparison request
-    private long progressReportedAt; // when the follower last reported that the snapshot transfer is in progress
+    // When the follower last reported that the snapshot transfer is in progress.
+    private long progressReportedAt;
 
     /**
      * Responds to a {@link Hello} whose epoch has already been persisted.
      *
-     * @param intact whether the local data is intact; if not, the follower reports corruption instead of its log
+     * @param intact whether the local data is intact; if not, the follower reports corruption
+     *     instead of its log
      */
-    Follower(ReplicationSettings settings, MemberImage primary, Hello hello, MemberLog log, LocalChecksums checksums, FollowerReads reads, boolean intact, Effects out) {
+    Follower(
+            ReplicationSettings settings,
+            MemberImage primary,
+            Hello hello,
+            MemberLog log,
+            LocalChecksums checksums,
+            FollowerReads reads,
+            boolean intact,
+            Effects out) {
         this.settings = settings;
         this.primary = primary;
         this.fence = hello.fence();
@@ -64,8 +82,11 @@ final class Follower {
         this.log = log;
         this.checksums = checksums;
         this.reads = reads;
-        if (intact) sendReport(out);
-        else reportCorruption(out);
+        if (intact) {
+            sendReport(out);
+        } else {
+            reportCorruption(out);
+        }
     }
 
     MemberImage primary() {
@@ -85,8 +106,9 @@ final class Follower {
     }
 
     /**
-     * Returns whether the primary has accepted this log, and the log holds every entry of earlier epochs. The primary
-     * accepts an in-sync member only if it has every entry committed in this epoch.
+     * Returns whether the primary has accepted this log, and the log holds every entry of earlier
+     * epochs. The primary accepts an in-sync member only if it has every entry committed in this
+     * epoch.
      */
     boolean hasCaughtUp() {
         return phase == Phase.RUNNING && log.durable().compareTo(inherited) >= 0;
@@ -103,26 +125,37 @@ final class Follower {
     void onMessage(ReplicationMessage message, long now, Effects out) {
         refused = false;
         switch (message) {
-            case Accept(_, long number, Lsn keep, Lsn end) when number == stream && phase == Phase.REPORTED -> {
+            case Accept(_, long number, Lsn keep, Lsn end)
+                    when number == stream && phase == Phase.REPORTED -> {
                 inherited = end;
                 onAccept(keep, out);
             }
-            case ReplicationMessage.SnapshotRequired(_, long number) when number == stream && (phase == Phase.REPORTED || phase == Phase.CORRUPT) -> {
+            case ReplicationMessage.SnapshotRequired(_, long number)
+                    when number == stream
+                            && (phase == Phase.REPORTED || phase == Phase.CORRUPT) -> {
                 phase = Phase.FETCHING_SNAPSHOT;
                 progressReportedAt = now;
                 out.add(new Effect.FetchSnapshot(primary, fence.epoch(), stream));
             }
-            case Frame frame when frame.stream() == stream && phase == Phase.RUNNING -> frame(frame, now, out);
-            case Commit(_, long number, Lsn committed) when number == stream && phase == Phase.RUNNING -> {
+            case Frame frame when frame.stream() == stream && phase == Phase.RUNNING ->
+                    frame(frame, now, out);
+            case Commit(_, long number, Lsn committed)
+                    when number == stream && phase == Phase.RUNNING -> {
                 updateCommit(committed, out);
                 acknowledge(out);
             }
-            // A transfer can outlast the primary's timeout for an unresponsive member, and a new stream would restart the transfer.
-            case Commit(_, long number, _) when number == stream && phase == Phase.FETCHING_SNAPSHOT && now - progressReportedAt >= settings.snapshotTimeout().toNanos() / 4 -> {
+            // A transfer can outlast the primary's timeout for an unresponsive member, and a new
+            // stream would restart the transfer.
+            case Commit(_, long number, _)
+                    when number == stream
+                            && phase == Phase.FETCHING_SNAPSHOT
+                            && now - progressReportedAt
+                                    >= settings.snapshotTimeout().toNanos() / 4 -> {
                 progressReportedAt = now;
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, NO_ROUND));
             }
-            case ReplicationMessage.ReadGrant(_, long number, long round, Lsn committed) when number == stream && phase == Phase.RUNNING -> {
+            case ReplicationMessage.ReadGrant(_, long number, long round, Lsn committed)
+                    when number == stream && phase == Phase.RUNNING -> {
                 updateCommit(committed, out);
                 reads.onConfirmed(round, committed, log.applied(), out);
             }
@@ -130,13 +163,17 @@ final class Follower {
                 lastCompare = compare;
                 compare(out);
             }
-            case ReplicationMessage.ConfirmEpoch(_, long number, long round) when number == stream ->
-                out.send(primary, new ReplicationMessage.Confirmed(fence, stream, round));
+            case ReplicationMessage.ConfirmEpoch(_, long number, long round)
+                    when number == stream ->
+                    out.send(primary, new ReplicationMessage.Confirmed(fence, stream, round));
             default -> {} // the message belongs to a stream that has ended or has not begun
         }
     }
 
-    /** Repeats the last acknowledgement to an unresponsive primary. If the connection is refused, the primary is known to be down. */
+    /**
+     * Repeats the last acknowledgement to an unresponsive primary. If the connection is refused,
+     * the primary is known to be down.
+     */
     void probePrimary(Effects out) {
         if (phase == Phase.RUNNING) acknowledge(out);
     }
@@ -161,12 +198,17 @@ final class Follower {
     }
 
     /**
-     * Installs the fetched snapshot if this stream is still waiting for it, and reports the new log state. Replication resumes from the last LSN that both logs share.
+     * Installs the fetched snapshot if this stream is still waiting for it, and reports the new log
+     * state. Replication resumes from the last LSN that both logs share.
      *
      * @return whether the local data was replaced
      */
     boolean onSnapshotFetched(Event.SnapshotFetched snapshot, Effects out) {
-        if (phase != Phase.FETCHING_SNAPSHOT || snapshot.stream() != stream || !snapshot.epoch().equals(fence.epoch())) return false;
+        if (phase != Phase.FETCHING_SNAPSHOT
+                || snapshot.stream() != stream
+                || !snapshot.epoch().equals(fence.epoch())) {
+            return false;
+        }
         out.add(new Effect.InstallSnapshot(fence.epoch(), stream));
         log.reset(snapshot.found());
         checksums.clear();
@@ -177,43 +219,69 @@ final class Follower {
         return true;
     }
 
-    /** Reports to the primary that the local data is corrupt or marked for rebuild, before any other message on this stream. */
+    /**
+     * Reports to the primary that the local data is corrupt or marked for rebuild, before any other
+     * message on this stream.
+     */
     void reportCorruption(Effects out) {
         if (phase == Phase.FETCHING_SNAPSHOT) return; // the data is already being replaced
         phase = Phase.CORRUPT;
         out.send(primary, new ReplicationMessage.Corrupt(fence, stream));
     }
 
-    /** Returns whether the message was sent on this stream and refers to a checksum of the current local data. */
+    /**
+     * Returns whether the message was sent on this stream and refers to a checksum of the current
+     * local data.
+     */
     boolean appliesToCurrentData(ReplicationMessage.Outvoted outvoted) {
-        return outvoted.epoch().equals(fence.epoch()) && outvoted.stream() == stream && phase == Phase.RUNNING && checksums.at(outvoted.lsn()) != null;
+        return outvoted.epoch().equals(fence.epoch())
+                && outvoted.stream() == stream
+                && phase == Phase.RUNNING
+                && checksums.at(outvoted.lsn()) != null;
     }
 
-    /** Responds to the pending comparison if it is for this LSN. Called when the local checksum is computed or verified. */
+    /**
+     * Responds to the pending comparison if it is for this LSN. Called when the local checksum is
+     * computed or verified.
+     */
     void onChecksumUpdated(Lsn lsn, Effects out) {
-        if (lastCompare != null && lastCompare.lsn().equals(lsn) && phase == Phase.RUNNING) compare(out);
+        if (lastCompare != null && lastCompare.lsn().equals(lsn) && phase == Phase.RUNNING) {
+            compare(out);
+        }
     }
 
     private void compare(Effects out) {
         Compare request = Objects.requireNonNull(lastCompare);
         Lsn lsn = request.lsn();
         Checksum localChecksum = checksums.at(lsn);
-        if (localChecksum == null) return; // the entry is not applied yet, or its checksum was evicted
-        if (!localChecksum.equals(request.checksum()) && !checksums.isVerified(lsn)) checksums.requestVerification(lsn, out);
-        out.send(primary, new ReplicationMessage.Compared(fence, stream, lsn, localChecksum, checksums.isVerified(lsn)));
+        // The entry is not applied yet, or its checksum was evicted.
+        if (localChecksum == null) return;
+        if (!localChecksum.equals(request.checksum()) && !checksums.isVerified(lsn)) {
+            checksums.requestVerification(lsn, out);
+        }
+        out.send(
+                primary,
+                new ReplicationMessage.Compared(
+                        fence, stream, lsn, localChecksum, checksums.isVerified(lsn)));
     }
 
     void requestReadConfirmation(long round, Effects out) {
-        if (phase == Phase.RUNNING) out.send(primary, new ReplicationMessage.ReadRequest(fence, stream, round));
+        if (phase == Phase.RUNNING) {
+            out.send(primary, new ReplicationMessage.ReadRequest(fence, stream, round));
+        }
     }
 
     private void sendReport(Effects out) {
         out.send(primary, new Report(fence, stream, log.history(), log.submitted()));
     }
 
-    /** Truncates the log once for this stream (rule 5). The truncation is durable before the first acknowledgement. */
+    /**
+     * Truncates the log once for this stream (rule 5). The truncation is durable before the first
+     * acknowledgement.
+     */
     private void onAccept(Lsn keep, Effects out) {
-        if (keep.compareTo(log.submitted()) < 0 || keep.compareTo(log.last()) > 0) return; // the Accept does not match the log that was reported
+        // The Accept does not match the log that was reported.
+        if (keep.compareTo(log.submitted()) < 0 || keep.compareTo(log.last()) > 0) return;
         out.add(new Effect.Truncate(keep.next()));
         log.truncateTo(keep);
         framesReceived = 0;
@@ -224,7 +292,8 @@ final class Follower {
 
     private void frame(Frame frame, long now, Effects out) {
         Lsn next = log.last().next();
-        if (frame.lsn().compareTo(next) > 0 || frame.lsn().equals(next) && frame.index() > framesReceived) {
+        if (frame.lsn().compareTo(next) > 0
+                || frame.lsn().equals(next) && frame.index() > framesReceived) {
             requestMissingEntry(next, now, out);
             return;
         }
@@ -241,9 +310,16 @@ final class Follower {
         updateCommit(frame.committed(), out);
     }
 
-    /** Requests the missing entry, at most once per retry interval. Every frame after the gap would otherwise repeat the request. */
+    /**
+     * Requests the missing entry, at most once per retry interval. Every frame after the gap would
+     * otherwise repeat the request.
+     */
     private void requestMissingEntry(Lsn next, long now, Effects out) {
-        if (next.equals(missing) && framesReceived == missingFrames && now - gapRequestedAt < settings.retry().toNanos()) return;
+        if (next.equals(missing)
+                && framesReceived == missingFrames
+                && now - gapRequestedAt < settings.retry().toNanos()) {
+            return;
+        }
         missing = next;
         missingFrames = framesReceived;
         gapRequestedAt = now;
@@ -261,9 +337,18 @@ final class Follower {
     }
 
     private void acknowledge(Effects out) {
-        // A follower that applies slowly also delays its acknowledgements. This limits the backlog that it must apply if it is promoted.
+        // A follower that applies slowly also delays its acknowledgements. This limits the backlog
+        // that it must apply if it is promoted.
         Lsn ackLimit = new Lsn(log.applied().value() + settings.applyLagMax());
-        ackThrottled = announcedCommit.compareTo(ackLimit) > 0 && log.durable().compareTo(ackLimit) > 0;
-        out.send(primary, new Ack(fence, stream, ackThrottled ? ackLimit : log.durable(), log.last().next(), framesReceived));
+        ackThrottled =
+                announcedCommit.compareTo(ackLimit) > 0 && log.durable().compareTo(ackLimit) > 0;
+        out.send(
+                primary,
+                new Ack(
+                        fence,
+                        stream,
+                        ackThrottled ? ackLimit : log.durable(),
+                        log.last().next(),
+                        framesReceived));
     }
 }

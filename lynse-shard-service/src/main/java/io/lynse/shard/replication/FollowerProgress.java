@@ -2,9 +2,13 @@ package io.lynse.shard.replication;
 
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Lsn;
+
 import org.jspecify.annotations.Nullable;
 
-/** The primary's record of one follower's stream and progress in the current epoch. Owned by {@link Primary}. */
+/**
+ * The primary's record of one follower's stream and progress in the current epoch. Owned by {@link
+ * Primary}.
+ */
 final class FollowerProgress {
 
     enum Phase {
@@ -14,7 +18,10 @@ final class FollowerProgress {
         RUNNING,
         /** The member is fetching a snapshot. It reports again after installing it. */
         FETCHING_SNAPSHOT,
-        /** The member's data is corrupt. Its messages on this stream are ignored, and a new stream will start. */
+        /**
+         * The member's data is corrupt. Its messages on this stream are ignored, and a new stream
+         * will start.
+         */
         CORRUPT
     }
 
@@ -40,7 +47,10 @@ final class FollowerProgress {
         lastResponseAt = now;
     }
 
-    /** Starts a new stream, which invalidates the previous one. Earlier acknowledgements stay valid, because those entries are reconciled and on the member's disk. */
+    /**
+     * Starts a new stream, which invalidates the previous one. Earlier acknowledgements stay valid,
+     * because those entries are reconciled and on the member's disk.
+     */
     void restart(long streamNumber, long now) {
         this.streamNumber = streamNumber;
         phase = Phase.AWAITING_REPORT;
@@ -96,7 +106,10 @@ final class FollowerProgress {
         return lastProgressAt;
     }
 
-    /** Accepts the member's report, also after a snapshot. Later acknowledgements refer to the reported log. */
+    /**
+     * Accepts the member's report, also after a snapshot. Later acknowledgements refer to the
+     * reported log.
+     */
     void accept(Lsn keep, long now) {
         phase = Phase.AWAITING_REPORT;
         accepted = true;
@@ -112,7 +125,10 @@ final class FollowerProgress {
         recordResponse(now);
     }
 
-    /** Records a refused connection. A snapshot transfer cannot still be running, so the stream is restarted like an unresponsive one. */
+    /**
+     * Records a refused connection. A snapshot transfer cannot still be running, so the stream is
+     * restarted like an unresponsive one.
+     */
     void refused(long now) {
         refused = true;
         if (phase != Phase.FETCHING_SNAPSHOT) return;
@@ -138,7 +154,8 @@ final class FollowerProgress {
     /**
      * Records an attempt to send the log from the given LSN.
      *
-     * @return false if the log was already sent from that LSN within {@code retryNanos}, and should not be sent again
+     * @return false if the log was already sent from that LSN within {@code retryNanos}, and should
+     *     not be sent again
      */
     boolean tryShip(Lsn from, long now, long retryNanos) {
         if (from.equals(shippedFrom) && now - shippedAt < retryNanos) return false;
@@ -161,7 +178,11 @@ final class FollowerProgress {
     boolean onAck(Lsn upTo, Lsn expectedNext, int received, long now) {
         recordResponse(now);
         boolean advanced = upTo.compareTo(durable) > 0;
-        if (advanced || expectedNext.compareTo(next) > 0 || expectedNext.equals(next) && received > frames) lastProgressAt = now;
+        if (advanced
+                || expectedNext.compareTo(next) > 0
+                || expectedNext.equals(next) && received > frames) {
+            lastProgressAt = now;
+        }
         if (advanced) durable = upTo;
         if (expectedNext.compareTo(next) >= 0) {
             frames = expectedNext.equals(next) ? Math.max(frames, received) : received;

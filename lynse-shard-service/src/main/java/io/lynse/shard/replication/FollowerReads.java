@@ -3,12 +3,17 @@ package io.lynse.shard.replication;
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
- * The pending reads of a follower. The follower asks the primary to confirm that it is in the in-sync set, and to return the committed LSN. One confirmation covers all reads that arrived before it was requested. Each read is served once the follower has applied that LSN.
+ * The pending reads of a follower. The follower asks the primary to confirm that it is in the
+ * in-sync set, and to return the committed LSN. One confirmation covers all reads that arrived
+ * before it was requested. Each read is served once the follower has applied that LSN.
+ *
  * <p>Owned by one {@link MemberCore}.
  */
 final class FollowerReads {
@@ -16,7 +21,8 @@ final class FollowerReads {
     /**
      * A pending read.
      *
-     * @param upTo the LSN that must be applied before the read is served, or null until the primary has confirmed the read
+     * @param upTo the LSN that must be applied before the read is served, or null until the primary
+     *     has confirmed the read
      */
     private record PendingRead(long request, long deadlineNanos, long round, @Nullable Lsn upTo) {}
 
@@ -40,32 +46,47 @@ final class FollowerReads {
     /**
      * Handles a confirmation from the primary.
      *
-     * @param upToRound the last round that is confirmed; reads of later rounds arrived after the confirmation was requested
+     * @param upToRound the last round that is confirmed; reads of later rounds arrived after the
+     *     confirmation was requested
      */
     void onConfirmed(long upToRound, Lsn committed, Lsn applied, Effects out) {
-        pending.replaceAll(read -> read.upTo == null && read.round <= upToRound ? new PendingRead(read.request, read.deadlineNanos, read.round, committed) : read);
+        pending.replaceAll(
+                read ->
+                        read.upTo == null && read.round <= upToRound
+                                ? new PendingRead(
+                                        read.request, read.deadlineNanos, read.round, committed)
+                                : read);
         applied(applied, out);
     }
 
     void applied(Lsn applied, Effects out) {
-        pending.removeIf(read -> {
-            if (read.upTo == null || applied.compareTo(read.upTo) < 0) return false;
-            out.reply(read.request, new RequestResult.Readable(applied));
-            return true;
-        });
+        pending.removeIf(
+                read -> {
+                    if (read.upTo == null || applied.compareTo(read.upTo) < 0) return false;
+                    out.reply(read.request, new RequestResult.Readable(applied));
+                    return true;
+                });
     }
 
     void expire(long now, Effects out) {
-        pending.removeIf(read -> {
-            if (read.deadlineNanos - now > 0) return false;
-            out.reply(read.request, new RequestResult.Unknown("the primary did not confirm the read in time"));
-            return true;
-        });
+        pending.removeIf(
+                read -> {
+                    if (read.deadlineNanos - now > 0) return false;
+                    out.reply(
+                            read.request,
+                            new RequestResult.Unknown(
+                                    "the primary did not confirm the read in time"));
+                    return true;
+                });
     }
 
     /** Rejects all pending reads. A confirmation from another epoch is no longer valid. */
     void rejectAll(ShardGroupId group, String reason, Effects out) {
-        for (PendingRead read : pending) out.reply(read.request, new RequestResult.Rejected(new LynseError.NotPrimary(group, reason)));
+        for (PendingRead read : pending) {
+            out.reply(
+                    read.request,
+                    new RequestResult.Rejected(new LynseError.NotPrimary(group, reason)));
+        }
         pending.clear();
     }
 }

@@ -6,15 +6,20 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage.Commit;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** The primary's replication streams, one for each other member that is bound to a node id. Owned by one {@link Primary}. */
+/**
+ * The primary's replication streams, one for each other member that is bound to a node id. Owned by
+ * one {@link Primary}.
+ */
 final class FollowerTracker {
 
     private final ReplicationSettings settings;
@@ -33,7 +38,10 @@ final class FollowerTracker {
         return byMember.values();
     }
 
-    /** Returns the member's stream, or null. A different node id at the same address is a different member (rule 6). */
+    /**
+     * Returns the member's stream, or null. A different node id at the same address is a different
+     * member (rule 6).
+     */
     @Nullable FollowerProgress streamOf(MemberImage member) {
         return byMember.get(member);
     }
@@ -73,12 +81,16 @@ final class FollowerTracker {
 
     void announceCommit(Lsn committed, Effects out) {
         for (FollowerProgress stream : all()) {
-            if (stream.isRunning()) out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
+            if (stream.isRunning()) {
+                out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
+            }
         }
     }
 
     /**
-     * Sends heartbeats, and resends entries on stalled streams. Restarts a stream if its member is unresponsive or needs an entry that was trimmed. In the second case, the member's report shows that it needs a snapshot.
+     * Sends heartbeats, and resends entries on stalled streams. Restarts a stream if its member is
+     * unresponsive or needs an entry that was trimmed. In the second case, the member's report
+     * shows that it needs a snapshot.
      *
      * @param heartbeatDue whether a heartbeat is due
      * @param first the first LSN that the log retains
@@ -86,23 +98,34 @@ final class FollowerTracker {
     void tick(boolean heartbeatDue, Lsn committed, Lsn first, Lsn end, long now, Effects out) {
         for (FollowerProgress stream : all()) {
             boolean needsTrimmedEntry = stream.isRunning() && stream.next().compareTo(first) < 0;
-            if (needsTrimmedEntry || isUnresponsive(stream, now)) startStream(stream, now, out);
-            else if (heartbeatDue && stream.phase() != FollowerProgress.Phase.CORRUPT) out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
-            boolean stalled = stream.isRunning() && stream.next().compareTo(end) <= 0 && now - stream.lastProgressAt() >= settings.retry().toNanos();
+            if (needsTrimmedEntry || isUnresponsive(stream, now)) {
+                startStream(stream, now, out);
+            } else if (heartbeatDue && stream.phase() != FollowerProgress.Phase.CORRUPT) {
+                out.send(stream.member(), new Commit(fence, stream.streamNumber(), committed));
+            }
+            boolean stalled =
+                    stream.isRunning()
+                            && stream.next().compareTo(end) <= 0
+                            && now - stream.lastProgressAt() >= settings.retry().toNanos();
             if (stalled) ship(stream, stream.next(), now, out);
         }
     }
 
     /** Sends the log from the given LSN, at most once per retry interval for the same LSN. */
     void ship(FollowerProgress stream, Lsn from, long now, Effects out) {
-        if (stream.tryShip(from, now, settings.retry().toNanos())) out.add(new Effect.Ship(stream.member(), fence, stream.streamNumber(), from));
+        if (stream.tryShip(from, now, settings.retry().toNanos())) {
+            out.add(new Effect.Ship(stream.member(), fence, stream.streamNumber(), from));
+        }
     }
 
     void stop(Effects out) {
         for (FollowerProgress stream : all()) out.add(new Effect.StopShipping(stream.member()));
     }
 
-    /** Returns whether the stream has timed out. A running stream has a longer timeout, because a restart discards a partly received entry. */
+    /**
+     * Returns whether the stream has timed out. A running stream has a longer timeout, because a
+     * restart discards a partly received entry.
+     */
     private boolean isUnresponsive(FollowerProgress stream, long now) {
         long idleNanos = now - stream.streamActiveAt();
         return switch (stream.phase()) {

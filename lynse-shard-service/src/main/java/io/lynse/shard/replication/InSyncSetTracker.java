@@ -7,12 +7,16 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
-import java.util.LinkedHashSet;
-import java.util.Set;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+
 /**
- * Tracks the primary's in-sync set and proposes changes to the metadata (rules 2 and 10). The initial set comes from the view that promoted the primary.
+ * Tracks the primary's in-sync set and proposes changes to the metadata (rules 2 and 10). The
+ * initial set comes from the view that promoted the primary.
+ *
  * <p>Owned by one {@link Primary}.
  */
 final class InSyncSetTracker {
@@ -26,16 +30,26 @@ final class InSyncSetTracker {
     private InSyncSet inSyncSet;
     private Lsn floor = Lsn.NONE; // sent with every MarkStale
     private long requestedAt;
-    private boolean readRequested; // the metadata's in-sync set may differ even though nothing was proposed
-    private long highestViewVersion; // the highest version in any view; a read in flight may still return an older one
+    // The metadata's in-sync set may differ even though nothing was proposed.
+    private boolean readRequested;
+    // The highest version in any view; a read in flight may still return an older one.
+    private long highestViewVersion;
 
-    InSyncSetTracker(ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion) {
+    InSyncSetTracker(
+            ReplicationSettings settings,
+            Durability durability,
+            MemberImage self,
+            ShardGroupImage promotion) {
         this.settings = settings;
         synchronous = durability.synchronous();
         minActiveMembers = durability.minActiveMembers();
         group = promotion.id();
         epoch = promotion.epoch();
-        inSyncSet = new InSyncSet(synchronous ? new LinkedHashSet<>(promotion.activeMembers()) : Set.of(self), promotion.version(), null);
+        inSyncSet =
+                new InSyncSet(
+                        synchronous ? new LinkedHashSet<>(promotion.activeMembers()) : Set.of(self),
+                        promotion.version(),
+                        null);
     }
 
     InSyncSet inSyncSet() {
@@ -72,17 +86,26 @@ final class InSyncSetTracker {
         return inSyncSet.members().size() > minActiveMembers;
     }
 
-    /** Adds a replica to the in-sync set and proposes the change, in one step (rule 3). The caller has checked that the replica is caught up. */
+    /**
+     * Adds a replica to the in-sync set and proposes the change, in one step (rule 3). The caller
+     * has checked that the replica is caught up.
+     */
     void proposeAdd(MemberImage member, long now, Effects out) {
         proposeUnlessPending(new InSyncSet.Change(member, true), now, out);
     }
 
-    /** Proposes to remove a lagging member, if the minimum allows it. Commits wait for the member until the proposal is known to be accepted. */
+    /**
+     * Proposes to remove a lagging member, if the minimum allows it. Commits wait for the member
+     * until the proposal is known to be accepted.
+     */
     void proposeRemove(MemberImage lagging, long now, Effects out) {
         if (canShrink()) proposeUnlessPending(new InSyncSet.Change(lagging, false), now, out);
     }
 
-    /** Proposes to remove a member that needs a rebuild, even below the minimum. The member can acknowledge nothing, so keeping it would not help. */
+    /**
+     * Proposes to remove a member that needs a rebuild, even below the minimum. The member can
+     * acknowledge nothing, so keeping it would not help.
+     */
     void proposeRemoveForRebuild(MemberImage member, long now, Effects out) {
         proposeUnlessPending(new InSyncSet.Change(member, false), now, out);
     }
@@ -90,17 +113,24 @@ final class InSyncSetTracker {
     /**
      * Updates the in-sync set from the metadata.
      *
-     * @return whether the group version is higher than the known one, which resolves all earlier proposals
+     * @return whether the group version is higher than the known one, which resolves all earlier
+     *     proposals
      */
     boolean onGroupRead(ShardGroupImage latest) {
         readRequested = false;
         // A proposal for this version may still be accepted, so it stays pending.
         if (latest.version() <= inSyncSet.version()) return false;
-        inSyncSet = synchronous ? inSyncSet.withMetadata(latest) : new InSyncSet(inSyncSet.members(), latest.version(), null);
+        inSyncSet =
+                synchronous
+                        ? inSyncSet.withMetadata(latest)
+                        : new InSyncSet(inSyncSet.members(), latest.version(), null);
         return true;
     }
 
-    /** Records the group version from a view of this epoch. A newer version triggers a metadata read, because a view never replaces the in-sync set (rule 10). */
+    /**
+     * Records the group version from a view of this epoch. A newer version triggers a metadata
+     * read, because a view never replaces the in-sync set (rule 10).
+     */
     void onViewVersion(long version) {
         highestViewVersion = Math.max(highestViewVersion, version);
     }
@@ -116,26 +146,48 @@ final class InSyncSetTracker {
      */
     void tick(@Nullable MemberImage lagging, long now, Effects out) {
         if (now - requestedAt < settings.retry().toNanos()) return;
-        if (lagging != null && canShrink()) propose(new InSyncSet.Change(lagging, false), now, out);
-        else if (inSyncSet.proposed() != null) propose(inSyncSet.proposed(), now, out); // the outcome is unknown, and only a higher version resolves it
-        else if (readRequested || highestViewVersion > inSyncSet.version()) {
+        if (lagging != null && canShrink()) {
+            propose(new InSyncSet.Change(lagging, false), now, out);
+        }
+        // The outcome is unknown, and only a higher version resolves it.
+        else if (inSyncSet.proposed() != null) {
+            propose(inSyncSet.proposed(), now, out);
+        } else if (readRequested || highestViewVersion > inSyncSet.version()) {
             requestedAt = now;
             out.add(new Effect.ReadGroup());
         }
     }
 
     private void proposeUnlessPending(InSyncSet.Change change, long now, Effects out) {
-        if (change.equals(inSyncSet.proposed()) && now - requestedAt < settings.retry().toNanos()) return;
+        if (change.equals(inSyncSet.proposed()) && now - requestedAt < settings.retry().toNanos()) {
+            return;
+        }
         propose(change, now, out);
     }
 
     private void propose(InSyncSet.Change change, long now, Effects out) {
         requestedAt = now;
-        boolean changed = !change.equals(inSyncSet.proposed()); // a proposal is repeated while the metadata is unavailable, but logged only once
+        // A proposal is repeated while the metadata is unavailable, but logged only once.
+        boolean changed = !change.equals(inSyncSet.proposed());
         inSyncSet = inSyncSet.withProposal(change);
-        out.add(new Effect.Propose(change.active()
-                ? new Command.MarkActive(group, change.member(), epoch, inSyncSet.version())
-                : new Command.MarkStale(group, change.member(), epoch, inSyncSet.version(), floor)));
-        if (changed) out.add(new Effect.LogMessage(change.active() ? "replica has caught up; proposing to mark it active" : "proposing to mark a replica stale", change.member()));
+        out.add(
+                new Effect.Propose(
+                        change.active()
+                                ? new Command.MarkActive(
+                                        group, change.member(), epoch, inSyncSet.version())
+                                : new Command.MarkStale(
+                                        group,
+                                        change.member(),
+                                        epoch,
+                                        inSyncSet.version(),
+                                        floor)));
+        if (changed) {
+            out.add(
+                    new Effect.LogMessage(
+                            change.active()
+                                    ? "replica has caught up; proposing to mark it active"
+                                    : "proposing to mark a replica stale",
+                            change.member()));
+        }
     }
 }

@@ -1,11 +1,16 @@
 package io.lynse.shard.replication;
 
 import io.lynse.model.cluster.Lsn;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays commits briefly for one replica that is nearly caught up but not yet in the in-sync set. Under continuous writes, such a replica would always lack the entries of the last few milliseconds and could never join (rule 3).
- * <p>Waiting for an additional replica is always safe. The wait can end at any time, because nothing has been proposed yet. Owned by one {@link Primary}.
+ * Delays commits briefly for one replica that is nearly caught up but not yet in the in-sync set.
+ * Under continuous writes, such a replica would always lack the entries of the last few
+ * milliseconds and could never join (rule 3).
+ *
+ * <p>Waiting for an additional replica is always safe. The wait can end at any time, because
+ * nothing has been proposed yet. Owned by one {@link Primary}.
  */
 final class JoiningReplica {
 
@@ -37,20 +42,31 @@ final class JoiningReplica {
             recentCommit = committed;
             recentCommitAt = now;
         }
-        // A slow replica stalls writes for at most one heartbeat interval. Attempts are one replication timeout apart, so stalls take a small share of the time.
+        // A slow replica stalls writes for at most one heartbeat interval. Attempts are one
+        // replication timeout apart, so stalls take a small share of the time.
         if (stream == null || now - waitStartedAt < settings.heartbeat().toNanos()) return false;
         stream = null;
         return true;
     }
 
-    /** Starts to delay commits for a replica that is not caught up, if it has all entries that were committed one heartbeat ago. */
+    /**
+     * Starts to delay commits for a replica that is not caught up, if it has all entries that were
+     * committed one heartbeat ago.
+     */
     void maybeWaitFor(FollowerProgress candidate, long now) {
-        if (stream != null || candidate.durable().compareTo(recentCommit) < 0 || now - waitStartedAt < settings.replicationTimeout().toNanos()) return;
+        if (stream != null
+                || candidate.durable().compareTo(recentCommit) < 0
+                || now - waitStartedAt < settings.replicationTimeout().toNanos()) {
+            return;
+        }
         stream = candidate;
         waitStartedAt = now;
     }
 
-    /** Ends the wait for a replica that has joined the in-sync set. Commits now wait for it as for any other member. */
+    /**
+     * Ends the wait for a replica that has joined the in-sync set. Commits now wait for it as for
+     * any other member.
+     */
     void onJoined(FollowerProgress joined) {
         if (stream == joined) stream = null;
     }

@@ -1,10 +1,15 @@
 package io.lynse.shard.replication;
 
 import io.lynse.model.cluster.Lsn;
-import java.util.TreeMap;
+
 import org.jspecify.annotations.Nullable;
 
-/** The most recent checksums of this member's state, and the LSN at which its files were last verified. Owned by one {@link MemberCore}. */
+import java.util.TreeMap;
+
+/**
+ * The most recent checksums of this member's state, and the LSN at which its files were last
+ * verified. Owned by one {@link MemberCore}.
+ */
 final class LocalChecksums {
 
     private static final int CHECKSUMS_RETAINED = 4;
@@ -23,7 +28,10 @@ final class LocalChecksums {
         return byLsn.get(lsn);
     }
 
-    /** Requests a verification of the local files because another member's checksum differs. Does so at most once per LSN. */
+    /**
+     * Requests a verification of the local files because another member's checksum differs. Does so
+     * at most once per LSN.
+     */
     void requestVerification(Lsn lsn, Effects out) {
         if (verifying.compareTo(lsn) >= 0) return;
         verifying = lsn;
@@ -34,7 +42,10 @@ final class LocalChecksums {
         verifiedAt = EpochHistory.max(verifiedAt, lsn);
     }
 
-    /** Returns whether the local files were found intact after the checksum at this LSN was computed. */
+    /**
+     * Returns whether the local files were found intact after the checksum at this LSN was
+     * computed.
+     */
     boolean isVerified(Lsn lsn) {
         return verifiedAt.compareTo(lsn) >= 0;
     }

@@ -17,12 +17,17 @@ import io.lynse.shard.membership.RuntimeState;
 import io.lynse.shard.replication.ReplicationMessage.Fenced;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
-import java.time.Duration;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.List;
+
 /**
- * The replication state machine of one shard group member, as either the primary or a follower. It processes one event at a time, with the time at which the event occurred. The caller executes the returned effects in order before the next event (see {@link Effect}).
+ * The replication state machine of one shard group member, as either the primary or a follower. It
+ * processes one event at a time, with the time at which the event occurred. The caller executes the
+ * returned effects in order before the next event (see {@link Effect}).
+ *
  * <p>This class is not thread-safe.
  */
 public final class MemberCore {
@@ -39,10 +44,13 @@ public final class MemberCore {
     private DataIntegrity integrity = DataIntegrity.WHOLE;
     private String corruptionReason = "";
     private boolean verified; // this process has been the primary, or has caught up with a primary
-    private boolean awaitsFirstView; // the member was restarted, and no coordinator has probed it since
+    // The member was restarted, and no coordinator has probed it since.
+    private boolean awaitsFirstView;
     private long readConfirmationRequestedAt;
     private long probedAt;
-    private long lastPrimaryContactAt; // the last contact with the current primary; without contact, when this process started or learned of the epoch
+    // The last contact with the current primary; without contact, when this process started or
+    // learned of the epoch.
+    private long lastPrimaryContactAt;
 
     /**
      * Creates a member from the state on its disk.
@@ -51,7 +59,12 @@ public final class MemberCore {
      * @param found the recovered log state
      * @param nanos the monotonic time, as in {@link #on}
      */
-    public MemberCore(ReplicationSettings settings, NodeId self, PersistentState stored, MemberLog.Recovered found, long nanos) {
+    public MemberCore(
+            ReplicationSettings settings,
+            NodeId self,
+            PersistentState stored,
+            MemberLog.Recovered found,
+            long nanos) {
         this.settings = settings;
         this.log = new MemberLog(found, settings.deduplicationWindow());
         this.runtime = RuntimeState.started(self, stored);
@@ -75,7 +88,8 @@ public final class MemberCore {
                 if (follower != null) follower.onApplied(out);
             }
             case Event.Fsynced(Lsn upTo) -> {
-                if (failure != null || integrity == DataIntegrity.LOST) break; // the disk contents are unknown after a failed fsync
+                // The disk contents are unknown after a failed fsync.
+                if (failure != null || integrity == DataIntegrity.LOST) break;
                 log.onFsynced(upTo);
                 if (primary != null) primary.onFsynced(out);
                 if (follower != null) follower.onFsynced(out);
@@ -95,7 +109,8 @@ public final class MemberCore {
                 stepDown(reason, out);
                 forgetPrimary(reason, out);
             }
-            // If another stream has started in the meantime, installing the snapshot would lose the entries received on it.
+            // If another stream has started in the meantime, installing the snapshot would lose the
+            // entries received on it.
             case Event.SnapshotFetched fetched -> {
                 if (follower != null && follower.onSnapshotFetched(fetched, out)) {
                     integrity = DataIntegrity.WHOLE;
@@ -113,22 +128,37 @@ public final class MemberCore {
                 if (primary != null) primary.onVerified(out);
                 if (follower != null) follower.onChecksumUpdated(lsn, out);
             }
-            case Event.CorruptionDetected(var state, String reason) -> markCorrupt(state, reason, out);
+            case Event.CorruptionDetected(var state, String reason) ->
+                    markCorrupt(state, reason, out);
             case Event.Trimmed(Lsn first) -> log.trimmedTo(first);
             case Event.HandOver(boolean begin) -> {
                 if (primary != null) primary.handOver(begin, nanos);
             }
             case Event.Tick() -> tick(nanos, out);
         }
-        if (primary != null && primary.isOutvoted()) markCorrupt(DataIntegrity.DAMAGED, "its checksum differs from that of the majority", out);
+        if (primary != null && primary.isOutvoted()) {
+            markCorrupt(
+                    DataIntegrity.DAMAGED, "its checksum differs from that of the majority", out);
+        }
         MemberImage successor = primary == null ? null : primary.successor();
-        // The state is LOST, not DAMAGED. This node lacks acknowledged writes, so it must not be promoted even while the successor is down.
-        if (successor != null) markCorrupt(DataIntegrity.LOST, "the node started from an old copy of its disk: " + successor + " has applied entries that it lacks", out);
+        // The state is LOST, not DAMAGED. This node lacks acknowledged writes, so it must not be
+        // promoted even while the successor is down.
+        if (successor != null) {
+            markCorrupt(
+                    DataIntegrity.LOST,
+                    "the node started from an old copy of its disk: "
+                            + successor
+                            + " has applied entries that it lacks",
+                    out);
+        }
         verified |= primary != null || (follower != null && follower.hasCaughtUp());
         return out.all();
     }
 
-    /** Returns whether this member is a follower and has received a message from its primary within the given duration. */
+    /**
+     * Returns whether this member is a follower and has received a message from its primary within
+     * the given duration.
+     */
     public boolean hasPrimaryContact(Duration within, long nanos) {
         return follower != null && nanos - lastPrimaryContactAt < within.toNanos();
     }
@@ -150,30 +180,53 @@ public final class MemberCore {
                 failure != null ? DataIntegrity.UNCERTAIN : integrity,
                 primary == null ? null : primary.divergence(),
                 primary == null ? Lsn.NONE : primary.agreed(),
-                failure != null ? failure : integrity != DataIntegrity.WHOLE ? corruptionReason : membership.problem());
+                failure != null
+                        ? failure
+                        : integrity != DataIntegrity.WHOLE
+                                ? corruptionReason
+                                : membership.problem());
     }
 
-    /** Returns the runtime state. Its persistent part is durable once the effects of the last event have been executed. */
+    /**
+     * Returns the runtime state. Its persistent part is durable once the effects of the last event
+     * have been executed.
+     */
     public RuntimeState runtimeState() {
         return runtime;
     }
 
     /** Returns the reason why this member would reject the view, or null if it would not. */
     public @Nullable String viewRejectionReason(GroupView view, String uri) {
-        return MembershipPolicy.onView(runtime, view, uri, hasUnassignedData()) instanceof ViewDecision.Reject(var reason) ? reason : null;
+        return MembershipPolicy.onView(runtime, view, uri, hasUnassignedData())
+                        instanceof ViewDecision.Reject(var reason)
+                ? reason
+                : null;
     }
 
-    /** Returns the fence with which a default {@link Event.Read} would be served immediately, or null if no read would be. */
+    /**
+     * Returns the fence with which a default {@link Event.Read} would be served immediately, or
+     * null if no read would be.
+     */
     public @Nullable Fence readableFence() {
         PersistentState.Assignment assignment = runtime.persistent().assignment();
         Primary leading = primary;
-        if (leading == null || assignment == null || failure != null || !leading.canServeReads()) return null;
+        if (leading == null || assignment == null || failure != null || !leading.canServeReads()) {
+            return null;
+        }
         return new Fence(assignment.view().group(), leading.epoch());
     }
 
-    /** Returns the in-sync set, or null if this member is not the primary. Used by status pages and tests. */
+    /**
+     * Returns the in-sync set, or null if this member is not the primary. Used by status pages and
+     * tests.
+     */
     public @Nullable InSyncMembers leading() {
-        return primary == null ? null : new InSyncMembers(primary.epoch(), primary.committed(), List.copyOf(primary.inSyncSet().members()));
+        return primary == null
+                ? null
+                : new InSyncMembers(
+                        primary.epoch(),
+                        primary.committed(),
+                        List.copyOf(primary.inSyncSet().members()));
     }
 
     /** Returns whether this member is the primary and has replicas, none of which is in sync. */
@@ -188,10 +241,15 @@ public final class MemberCore {
      */
     public record InSyncMembers(Epoch epoch, Lsn committed, List<MemberImage> members) {}
 
-    /** Returns the stream whose snapshot is being fetched or is ready to be installed, or null if no snapshot is needed. */
+    /**
+     * Returns the stream whose snapshot is being fetched or is ready to be installed, or null if no
+     * snapshot is needed.
+     */
     public @Nullable NeededSnapshot neededSnapshot() {
         Follower current = follower;
-        return current != null && current.isFetchingSnapshot() ? new NeededSnapshot(current.epoch(), current.stream()) : null;
+        return current != null && current.isFetchingSnapshot()
+                ? new NeededSnapshot(current.epoch(), current.stream())
+                : null;
     }
 
     /** Identifies the stream that needs a snapshot. See {@link Effect.FetchSnapshot}. */
@@ -201,30 +259,54 @@ public final class MemberCore {
         PersistentState persistent = runtime.persistent();
         Epoch epoch = message.epoch();
         PersistentState.Assignment assignment = persistent.assignment();
-        if (failure != null || assignment == null) return; // a failed or unassigned member does not respond
+        // A failed or unassigned member does not respond.
+        if (failure != null || assignment == null) return;
         if (!message.fence().group().equals(assignment.view().group())) {
-            // This disk belongs to another group than the sender expects, so their epochs and streams are unrelated.
-            out.add(new Effect.LogMessage("rejected a message for shard group " + message.fence().group() + "; this data directory belongs to group " + assignment.view().group(), from));
+            // This disk belongs to another group than the sender expects, so their epochs and
+            // streams are unrelated.
+            out.add(
+                    new Effect.LogMessage(
+                            "rejected a message for shard group "
+                                    + message.fence().group()
+                                    + "; this data directory belongs to group "
+                                    + assignment.view().group(),
+                            from));
             return;
         }
         if (message instanceof Fenced) {
-            if (epoch.compareTo(persistent.seenEpoch()) > 0) advanceEpoch(epoch, "epoch " + epoch + " has begun", out);
+            if (epoch.compareTo(persistent.seenEpoch()) > 0) {
+                advanceEpoch(epoch, "epoch " + epoch + " has begun", out);
+            }
             return;
         }
         if (epoch.compareTo(persistent.seenEpoch()) < 0) {
-            out.add(new Effect.LogMessage("rejected a message from old epoch " + epoch + "; the highest known epoch is " + persistent.seenEpoch(), from));
-            out.send(from, new Fenced(new Fence(assignment.view().group(), persistent.seenEpoch())));
+            out.add(
+                    new Effect.LogMessage(
+                            "rejected a message from old epoch "
+                                    + epoch
+                                    + "; the highest known epoch is "
+                                    + persistent.seenEpoch(),
+                            from));
+            out.send(
+                    from, new Fenced(new Fence(assignment.view().group(), persistent.seenEpoch())));
             return;
         }
         if (message instanceof Outvoted outvoted) {
-            if (follower != null && from.equals(follower.primary()) && follower.appliesToCurrentData(outvoted)) {
-                markCorrupt(DataIntegrity.DAMAGED, "its checksum differs from that of the majority at LSN " + outvoted.lsn(), out);
+            if (follower != null
+                    && from.equals(follower.primary())
+                    && follower.appliesToCurrentData(outvoted)) {
+                markCorrupt(
+                        DataIntegrity.DAMAGED,
+                        "its checksum differs from that of the majority at LSN " + outvoted.lsn(),
+                        out);
             }
         } else if (message instanceof Hello hello) {
             onHello(from, hello, nanos, out);
         } else if (primary != null && epoch.equals(primary.epoch())) {
             primary.onMessage(from, message, nanos, out);
-        } else if (follower != null && epoch.equals(follower.epoch()) && from.equals(follower.primary())) {
+        } else if (follower != null
+                && epoch.equals(follower.epoch())
+                && from.equals(follower.primary())) {
             lastPrimaryContactAt = nanos;
             follower.onMessage(message, nanos, out);
         }
@@ -233,23 +315,49 @@ public final class MemberCore {
     private void onHello(MemberImage from, Hello hello, long nanos, Effects out) {
         PersistentState.Assignment assignment = runtime.persistent().assignment();
         if (assignment != null && !assignment.uri().equals(hello.to().uri())) {
-            // This disk is a copy of another member's disk, so its log is not the one that the primary addresses.
-            out.add(new Effect.LogMessage("rejected a stream for " + hello.to() + "; this data directory belongs to the member at " + assignment.uri(), from));
+            // This disk is a copy of another member's disk, so its log is not the one that the
+            // primary addresses.
+            out.add(
+                    new Effect.LogMessage(
+                            "rejected a stream for "
+                                    + hello.to()
+                                    + "; this data directory belongs to the member at "
+                                    + assignment.uri(),
+                            from));
             return;
         }
-        if (primary != null && primary.epoch().equals(hello.epoch())) return; // an epoch has only one primary
+        // An epoch has only one primary.
+        if (primary != null && primary.epoch().equals(hello.epoch())) return;
         lastPrimaryContactAt = nanos;
-        if (hello.epoch().compareTo(runtime.persistent().seenEpoch()) > 0) advanceEpoch(hello.epoch(), "epoch " + hello.epoch() + " has begun", out);
-        boolean outdated = follower != null && follower.epoch().equals(hello.epoch()) && follower.stream() >= hello.stream();
-        if (!outdated) follower = new Follower(settings, from, hello, log, checksums, reads, integrity == DataIntegrity.WHOLE, out);
+        if (hello.epoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
+            advanceEpoch(hello.epoch(), "epoch " + hello.epoch() + " has begun", out);
+        }
+        boolean outdated =
+                follower != null
+                        && follower.epoch().equals(hello.epoch())
+                        && follower.stream() >= hello.stream();
+        if (!outdated) {
+            follower =
+                    new Follower(
+                            settings,
+                            from,
+                            hello,
+                            log,
+                            checksums,
+                            reads,
+                            integrity == DataIntegrity.WHOLE,
+                            out);
+        }
     }
 
     private void write(Event.Write write, long nanos, Effects out) {
         if (rejectIfUnusable(write.request(), write.fence(), out)) return;
         switch (fence(write.fence(), out)) {
             case FenceDecision.Serve _ -> requirePrimary().write(write, nanos, out);
-            case FenceDecision.Reject(var error) -> out.reply(write.request(), new RequestResult.Rejected(error));
-            case FenceDecision.StepDown(_, var error) -> out.reply(write.request(), new RequestResult.Rejected(error));
+            case FenceDecision.Reject(var error) ->
+                    out.reply(write.request(), new RequestResult.Rejected(error));
+            case FenceDecision.StepDown(_, var error) ->
+                    out.reply(write.request(), new RequestResult.Rejected(error));
         }
     }
 
@@ -261,10 +369,14 @@ public final class MemberCore {
         }
         switch (fence(read.fence(), out)) {
             case FenceDecision.Serve _ -> requirePrimary().read(read, nanos, out);
-            case FenceDecision.StepDown(_, var error) -> out.reply(read.request(), new RequestResult.Rejected(error));
+            case FenceDecision.StepDown(_, var error) ->
+                    out.reply(read.request(), new RequestResult.Rejected(error));
             case FenceDecision.Reject(var error) -> {
                 Follower from = follower;
-                if (from != null && read.consistency() == Event.Consistency.DEFAULT && from.epoch().equals(read.fence().epoch()) && canConfirmReads(from, nanos)) {
+                if (from != null
+                        && read.consistency() == Event.Consistency.DEFAULT
+                        && from.epoch().equals(read.fence().epoch())
+                        && canConfirmReads(from, nanos)) {
                     readConfirmationRequestedAt = nanos;
                     from.requestReadConfirmation(reads.add(read), out);
                 } else {
@@ -274,28 +386,59 @@ public final class MemberCore {
         }
     }
 
-    /** Returns whether the primary is able to confirm reads. If it is down, the read is rejected immediately, so that the caller can try another member or an unconfirmed read. */
+    /**
+     * Returns whether the primary is able to confirm reads. If it is down, the read is rejected
+     * immediately, so that the caller can try another member or an unconfirmed read.
+     */
     private boolean canConfirmReads(Follower from, long nanos) {
-        return from.isRunning() && !from.refused() && nanos - lastPrimaryContactAt < settings.replicationTimeout().toNanos();
+        return from.isRunning()
+                && !from.refused()
+                && nanos - lastPrimaryContactAt < settings.replicationTimeout().toNanos();
     }
 
-    /** Serves a read regardless of its epoch, because the caller cannot learn the current epoch. A member that was stale in its latest view rejects the read, because it may be far behind. */
+    /**
+     * Serves a read regardless of its epoch, because the caller cannot learn the current epoch. A
+     * member that was stale in its latest view rejects the read, because it may be far behind.
+     */
     private void serveUnconfirmedRead(Event.Read read, Effects out) {
         PersistentState.Assignment assignment = runtime.persistent().assignment();
-        boolean complete = assignment != null && assignment.view().group().equals(read.fence().group()) && assignment.isActive(runtime.self());
-        out.reply(read.request(), complete
-                ? new RequestResult.Readable(log.applied())
-                : new RequestResult.Rejected(new LynseError.NotPrimary(read.fence().group(), "the node was not in the in-sync set in its latest view of the group")));
+        boolean complete =
+                assignment != null
+                        && assignment.view().group().equals(read.fence().group())
+                        && assignment.isActive(runtime.self());
+        out.reply(
+                read.request(),
+                complete
+                        ? new RequestResult.Readable(log.applied())
+                        : new RequestResult.Rejected(
+                                new LynseError.NotPrimary(
+                                        read.fence().group(),
+                                        "the node was not in the in-sync set in its latest view of"
+                                                + " the group")));
     }
 
-    /** Rejects the request if the disk has failed or the local data is lost, and returns whether it did. */
+    /**
+     * Rejects the request if the disk has failed or the local data is lost, and returns whether it
+     * did.
+     */
     private boolean rejectIfUnusable(long request, Fence fence, Effects out) {
-        String reason = failure != null ? failure : integrity == DataIntegrity.LOST ? corruptionReason : null;
-        if (reason != null) out.reply(request, new RequestResult.Rejected(new LynseError.NotPrimary(fence.group(), reason)));
+        String reason =
+                failure != null
+                        ? failure
+                        : integrity == DataIntegrity.LOST ? corruptionReason : null;
+        if (reason != null) {
+            out.reply(
+                    request,
+                    new RequestResult.Rejected(new LynseError.NotPrimary(fence.group(), reason)));
+        }
         return reason != null;
     }
 
-    /** Marks the local data for rebuild. A replica then accepts only a snapshot. A primary keeps serving the data that it can read until an intact member is promoted, because there may be no such member. If the data is lost, the member serves nothing. */
+    /**
+     * Marks the local data for rebuild. A replica then accepts only a snapshot. A primary keeps
+     * serving the data that it can read until an intact member is promoted, because there may be no
+     * such member. If the data is lost, the member serves nothing.
+     */
     private void markCorrupt(DataIntegrity state, String reason, Effects out) {
         if (state.compareTo(integrity) <= 0) return;
         integrity = state;
@@ -314,19 +457,34 @@ public final class MemberCore {
 
     /** Checks a request's epoch. A higher epoch is persisted before the reply. */
     private FenceDecision fence(Fence fence, Effects out) {
-        FenceDecision decision = MembershipPolicy.onFence(runtime, fence, MembershipPolicy.Purpose.WRITE);
-        if (decision instanceof FenceDecision.StepDown(var next, _)) advanceEpoch(next.persistent().seenEpoch(), "a request carried the newer epoch " + next.persistent().seenEpoch(), out);
+        FenceDecision decision =
+                MembershipPolicy.onFence(runtime, fence, MembershipPolicy.Purpose.WRITE);
+        if (decision instanceof FenceDecision.StepDown(var next, _)) {
+            advanceEpoch(
+                    next.persistent().seenEpoch(),
+                    "a request carried the newer epoch " + next.persistent().seenEpoch(),
+                    out);
+        }
         return decision;
     }
 
     private void view(GroupView view, String uri, long nanos, Effects out) {
         switch (MembershipPolicy.onView(runtime, view, uri, hasUnassignedData())) {
             case ViewDecision.Keep() -> awaitsFirstView = false;
-            case ViewDecision.Reject(var reason) -> out.add(new Effect.LogMessage("rejected a view: " + reason, null));
+            case ViewDecision.Reject(var reason) ->
+                    out.add(new Effect.LogMessage("rejected a view: " + reason, null));
             case ViewDecision.Adopt(var next) -> {
-                // A promotion in the first view was decided before this process started. If the disk is an old copy, the
-                // member may have led that epoch already. It waits for a new promotion, which checks its log.
-                adopt(awaitsFirstView ? new RuntimeState(next.self(), next.persistent(), Epoch.NONE) : next, view, nanos, out);
+                // A promotion in the first view was decided before this process started. If the
+                // disk is an old copy, the
+                // member may have led that epoch already. It waits for a new promotion, which
+                // checks its log.
+                adopt(
+                        awaitsFirstView
+                                ? new RuntimeState(next.self(), next.persistent(), Epoch.NONE)
+                                : next,
+                        view,
+                        nanos,
+                        out);
                 awaitsFirstView = false;
             }
         }
@@ -338,28 +496,54 @@ public final class MemberCore {
 
     private void adopt(RuntimeState next, GroupView view, long nanos, Effects out) {
         Epoch before = runtime.leadingEpoch();
-        if (next.persistent().seenEpoch().compareTo(runtime.persistent().seenEpoch()) > 0) lastPrimaryContactAt = nanos;
+        if (next.persistent().seenEpoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
+            lastPrimaryContactAt = nanos;
+        }
         out.add(new Effect.Persist(next.persistent()));
         if (next.leadingEpoch().equals(before)) {
             runtime = next;
-            if (primary != null) primary.onView(view.version(), view.durability().minActiveMembers(), out);
-            if (follower != null && follower.epoch().compareTo(next.persistent().seenEpoch()) < 0) forgetPrimary("epoch " + next.persistent().seenEpoch() + " has begun", out);
+            if (primary != null) {
+                primary.onView(view.version(), view.durability().minActiveMembers(), out);
+            }
+            if (follower != null && follower.epoch().compareTo(next.persistent().seenEpoch()) < 0) {
+                forgetPrimary("epoch " + next.persistent().seenEpoch() + " has begun", out);
+            }
             return;
         }
         stepDown("epoch " + view.primaryEpoch() + " has begun", out);
         runtime = next;
         forgetPrimary("epoch " + view.primaryEpoch() + " has begun", out);
-        if (next.leadingEpoch().equals(Epoch.NONE) || failure != null || integrity == DataIntegrity.LOST) return;
+        if (next.leadingEpoch().equals(Epoch.NONE)
+                || failure != null
+                || integrity == DataIntegrity.LOST) {
+            return;
+        }
         var self = new MemberImage(view.primary().uri(), next.self());
-        primary = new Primary(settings, view.durability(), self, view.toImage(self), log, checksums, nanos, out);
-        if (integrity != DataIntegrity.WHOLE) primary.markCorrupt(); // the promotion was decided before the corruption was known
-        out.add(new Effect.LogMessage("became primary in epoch " + next.leadingEpoch() + " at LSN " + log.last(), self));
+        primary =
+                new Primary(
+                        settings,
+                        view.durability(),
+                        self,
+                        view.toImage(self),
+                        log,
+                        checksums,
+                        nanos,
+                        out);
+        // The promotion was decided before the corruption was known.
+        if (integrity != DataIntegrity.WHOLE) primary.markCorrupt();
+        out.add(
+                new Effect.LogMessage(
+                        "became primary in epoch " + next.leadingEpoch() + " at LSN " + log.last(),
+                        self));
     }
 
     private void group(ShardGroupImage group, long nanos, Effects out) {
         if (primary == null || !primary.epoch().equals(group.epoch())) {
-            // A metadata read carries no view, so the assignment stays unchanged. It can still show that the epoch has ended.
-            if (group.epoch().compareTo(runtime.persistent().seenEpoch()) > 0) advanceEpoch(group.epoch(), "epoch " + group.epoch() + " has begun", out);
+            // A metadata read carries no view, so the assignment stays unchanged. It can still show
+            // that the epoch has ended.
+            if (group.epoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
+                advanceEpoch(group.epoch(), "epoch " + group.epoch() + " has begun", out);
+            }
             return;
         }
         primary.onGroupRead(group, nanos, out);
@@ -369,11 +553,15 @@ public final class MemberCore {
         if (primary != null) primary.tick(nanos, out);
         reads.expire(nanos, out);
         long heartbeatNanos = settings.heartbeat().toNanos();
-        if (follower != null && nanos - lastPrimaryContactAt >= 2 * heartbeatNanos && nanos - probedAt >= heartbeatNanos) {
+        if (follower != null
+                && nanos - lastPrimaryContactAt >= 2 * heartbeatNanos
+                && nanos - probedAt >= heartbeatNanos) {
             probedAt = nanos;
             follower.probePrimary(out);
         }
-        if (follower != null && reads.hasUnconfirmed() && nanos - readConfirmationRequestedAt >= settings.retry().toNanos()) {
+        if (follower != null
+                && reads.hasUnconfirmed()
+                && nanos - readConfirmationRequestedAt >= settings.retry().toNanos()) {
             readConfirmationRequestedAt = nanos;
             follower.requestReadConfirmation(reads.round(), out);
         }
@@ -382,7 +570,11 @@ public final class MemberCore {
     /** Persists a higher epoch, and stops acting as the primary or a follower of the old epoch. */
     private void advanceEpoch(Epoch epoch, String reason, Effects out) {
         PersistentState persistent = runtime.persistent();
-        RuntimeState next = new RuntimeState(runtime.self(), new PersistentState(persistent.assignment(), epoch, persistent.ledEpoch()), Epoch.NONE);
+        RuntimeState next =
+                new RuntimeState(
+                        runtime.self(),
+                        new PersistentState(persistent.assignment(), epoch, persistent.ledEpoch()),
+                        Epoch.NONE);
         out.add(new Effect.Persist(next.persistent()));
         stepDown(reason, out);
         runtime = next;
@@ -405,7 +597,12 @@ public final class MemberCore {
 
     private Primary requirePrimary() {
         Primary leading = primary;
-        if (leading == null) throw new IllegalStateException("The runtime state marks this node as the primary of epoch " + runtime.leadingEpoch() + ", but it has no Primary instance");
+        if (leading == null) {
+            throw new IllegalStateException(
+                    "The runtime state marks this node as the primary of epoch "
+                            + runtime.leadingEpoch()
+                            + ", but it has no Primary instance");
+        }
         return leading;
     }
 }

@@ -2,28 +2,36 @@ package io.lynse.shard.replication;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol's bookkeeping for the local log: LSN ranges, epochs, write ids and cached results. It holds no entry data. The log itself is the engine's {@code ReplicatedLog}, on which the {@link Effect}s are executed.
+ * The protocol's bookkeeping for the local log: LSN ranges, epochs, write ids and cached results.
+ * It holds no entry data. The log itself is the engine's {@code ReplicatedLog}, on which the {@link
+ * Effect}s are executed.
+ *
  * <p>Owned by one {@link MemberCore}.
  */
 public final class MemberLog {
 
     private final int deduplicationWindow;
-    private final TreeMap<Lsn, RequestKey> unapplied = new TreeMap<>(); // write ids of the entries that are not applied yet
+    // Write ids of the entries that are not applied yet.
+    private final TreeMap<Lsn, RequestKey> unapplied = new TreeMap<>();
     private final Map<RequestKey, Lsn> lsnByWriteId = new HashMap<>();
-    private final LinkedHashMap<RequestKey, CachedWrite> results = new LinkedHashMap<>(); // oldest first
+    // Oldest first.
+    private final LinkedHashMap<RequestKey, CachedWrite> results = new LinkedHashMap<>();
 
     private Lsn first = Lsn.NONE;
     private EpochHistory history = EpochHistory.EMPTY;
     private Lsn durable = Lsn.NONE;
     private Lsn applied = Lsn.NONE;
-    private Lsn submitted = Lsn.NONE; // committed and submitted for applying, but possibly not applied yet
+    // Committed and submitted for applying, but possibly not applied yet.
+    private Lsn submitted = Lsn.NONE;
 
     /** The cached result of a write id. */
     public record CachedWrite(Lsn lsn, Outcome outcome) {}
@@ -37,8 +45,14 @@ public final class MemberLog {
      * @param unapplied the write ids of the entries after the applied LSN
      * @param results the cached results, oldest first
      */
-    public record Recovered(Lsn first, EpochHistory history, Lsn applied, Map<Lsn, RequestKey> unapplied, Map<RequestKey, CachedWrite> results) {
-        public static final Recovered EMPTY = new Recovered(Lsn.NONE.next(), EpochHistory.EMPTY, Lsn.NONE, Map.of(), Map.of());
+    public record Recovered(
+            Lsn first,
+            EpochHistory history,
+            Lsn applied,
+            Map<Lsn, RequestKey> unapplied,
+            Map<RequestKey, CachedWrite> results) {
+        public static final Recovered EMPTY =
+                new Recovered(Lsn.NONE.next(), EpochHistory.EMPTY, Lsn.NONE, Map.of(), Map.of());
     }
 
     MemberLog(Recovered recovered, int deduplicationWindow) {
@@ -89,12 +103,18 @@ public final class MemberLog {
         return applied;
     }
 
-    /** Returns the highest LSN submitted for applying. Entries up to it cannot be truncated, even if they are not applied yet. */
+    /**
+     * Returns the highest LSN submitted for applying. Entries up to it cannot be truncated, even if
+     * they are not applied yet.
+     */
     Lsn submitted() {
         return submitted;
     }
 
-    /** Records that the entries up to this LSN are submitted for applying, and returns whether that LSN advanced. */
+    /**
+     * Records that the entries up to this LSN are submitted for applying, and returns whether that
+     * LSN advanced.
+     */
     boolean submitUpTo(Lsn upTo) {
         if (upTo.compareTo(submitted) <= 0) return false;
         submitted = upTo;
@@ -123,10 +143,17 @@ public final class MemberLog {
     /**
      * Removes the entries after {@code keep}.
      *
-     * @throws IllegalStateException if this would remove a committed entry that was submitted for applying
+     * @throws IllegalStateException if this would remove a committed entry that was submitted for
+     *     applying
      */
     void truncateTo(Lsn keep) {
-        if (keep.compareTo(submitted) < 0) throw new IllegalStateException("Cannot truncate the log to LSN " + keep + ": entries are applied up to LSN " + submitted);
+        if (keep.compareTo(submitted) < 0) {
+            throw new IllegalStateException(
+                    "Cannot truncate the log to LSN "
+                            + keep
+                            + ": entries are applied up to LSN "
+                            + submitted);
+        }
         history = history.truncatedTo(keep);
         durable = EpochHistory.min(durable, keep);
         var truncated = unapplied.tailMap(keep, false);
@@ -140,11 +167,16 @@ public final class MemberLog {
         unapplied.remove(lsn);
         lsnByWriteId.remove(id, lsn);
         if (outcome.isCacheable()) results.putIfAbsent(id, new CachedWrite(lsn, outcome));
-        while (!results.isEmpty() && results.firstEntry().getValue().lsn().value() + deduplicationWindow <= lsn.value()) results.pollFirstEntry();
+        while (!results.isEmpty()
+                && results.firstEntry().getValue().lsn().value() + deduplicationWindow
+                        <= lsn.value()) {
+            results.pollFirstEntry();
+        }
     }
 
     private void trackUnapplied(Lsn lsn, RequestKey id) {
         unapplied.put(lsn, id);
-        lsnByWriteId.putIfAbsent(id, lsn); // the first entry with an id takes effect; a duplicate gets its result
+        // The first entry with an id takes effect; a duplicate gets its result.
+        lsnByWriteId.putIfAbsent(id, lsn);
     }
 }

@@ -15,18 +15,26 @@ import io.lynse.shard.replication.ReplicationMessage.Gap;
 import io.lynse.shard.replication.ReplicationMessage.ReadGrant;
 import io.lynse.shard.replication.ReplicationMessage.ReadRequest;
 import io.lynse.shard.replication.ReplicationMessage.Report;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+
 /**
- * A member's role as the primary of one epoch. The primary inherits its whole log, including entries that it does not know to be committed. Those entries are committed once the whole in-sync set has them.
+ * A member's role as the primary of one epoch. The primary inherits its whole log, including
+ * entries that it does not know to be committed. Those entries are committed once the whole in-sync
+ * set has them.
+ *
  * <p>Owned by one {@link MemberCore}.
  */
 final class Primary {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** After this many replication timeouts without an answer, a replica is marked stale even in an idle group. */
+    /**
+     * After this many replication timeouts without an answer, a replica is marked stale even in an
+     * idle group.
+     */
     private static final int IDLE_TIMEOUTS = 3;
 
     private final ReplicationSettings settings;
@@ -55,7 +63,14 @@ final class Primary {
      * @param promotion the group as described by the view that promoted this member
      */
     Primary(
-            ReplicationSettings settings, Durability durability, MemberImage self, ShardGroupImage promotion, MemberLog log, LocalChecksums checksums, long now, Effects out) {
+            ReplicationSettings settings,
+            Durability durability,
+            MemberImage self,
+            ShardGroupImage promotion,
+            MemberLog log,
+            LocalChecksums checksums,
+            long now,
+            Effects out) {
         this.settings = settings;
         synchronous = durability.synchronous();
         this.self = self;
@@ -87,17 +102,26 @@ final class Primary {
         return inSyncTracker.inSyncSet();
     }
 
-    /** Returns whether the group has synchronous replicas but none is in sync, so that none could replace this primary yet. */
+    /**
+     * Returns whether the group has synchronous replicas but none is in sync, so that none could
+     * replace this primary yet.
+     */
     boolean hasNoInSyncReplica() {
         return synchronous && inSyncSet().members().size() == 1 && !followers.all().isEmpty();
     }
 
-    /** Returns the members whose rows differ without a majority to decide, or null if there are none. */
+    /**
+     * Returns the members whose rows differ without a majority to decide, or null if there are
+     * none.
+     */
     @Nullable Divergence divergence() {
         return repair.divergence();
     }
 
-    /** Returns the last LSN at which all members had the same rows, or {@link Lsn#NONE} if they have not agreed in this epoch. */
+    /**
+     * Returns the last LSN at which all members had the same rows, or {@link Lsn#NONE} if they have
+     * not agreed in this epoch.
+     */
     Lsn agreed() {
         return comparisons.agreed();
     }
@@ -107,7 +131,10 @@ final class Primary {
         return outvoted;
     }
 
-    /** Returns the member that has applied entries that this primary lacks and is ready to be promoted, or null if there is none. */
+    /**
+     * Returns the member that has applied entries that this primary lacks and is ready to be
+     * promoted, or null if there is none.
+     */
     @Nullable MemberImage successor() {
         return repair.successor();
     }
@@ -117,7 +144,9 @@ final class Primary {
         repair.damaged();
     }
 
-    /** Starts a comparison with the replicas after the local checksum at this LSN has been computed. */
+    /**
+     * Starts a comparison with the replicas after the local checksum at this LSN has been computed.
+     */
     void onChecksumComputed(Lsn lsn, long now, Effects out) {
         if (!repair.isDamaged()) comparisons.begin(lsn, followers.all(), now, out);
     }
@@ -126,17 +155,26 @@ final class Primary {
         outvoted |= comparisons.verified(followers.all(), out);
     }
 
-    /** Returns whether default reads can be served immediately, because all acknowledged writes, including those of earlier epochs, are applied. */
+    /**
+     * Returns whether default reads can be served immediately, because all acknowledged writes,
+     * including those of earlier epochs, are applied.
+     */
     boolean canServeReads() {
         return log.applied().compareTo(inherited) >= 0;
     }
 
-    /** Returns whether all entries are committed and new writes are rejected, so that a switchover leaves no write waiting. */
+    /**
+     * Returns whether all entries are committed and new writes are rejected, so that a switchover
+     * leaves no write waiting.
+     */
     boolean isHandedOver() {
         return handingOver && committed.equals(log.last());
     }
 
-    /** Starts or cancels a switchover. Writes are rejected for a limited time, so that a promotion that never arrives cannot block the group. */
+    /**
+     * Starts or cancels a switchover. Writes are rejected for a limited time, so that a promotion
+     * that never arrives cannot block the group.
+     */
     void handOver(boolean begin, long now) {
         handingOver = begin;
         handOverUntil = now + settings.handOverTimeout().toNanos();
@@ -160,13 +198,17 @@ final class Primary {
             out.add(new Effect.Append(entry, fence.epoch(), id, write.payload(), write.frames()));
             out.add(new Effect.Fsync(entry));
         }
-        // A retry that is found in the log gets its reply only after its entry is committed and applied (rule 9).
+        // A retry that is found in the log gets its reply only after its entry is committed and
+        // applied (rule 9).
         writes.add(entry, write.request(), write.deadlineNanos());
     }
 
     void read(Event.Read read, long now, Effects out) {
-        if (read.consistency() == Event.Consistency.STRONG) reads.addStrong(read, inSyncSet(), followers.all(), self, now, out);
-        else reads.add(read); // every acknowledged write is applied on the primary
+        if (read.consistency() == Event.Consistency.STRONG) {
+            reads.addStrong(read, inSyncSet(), followers.all(), self, now, out);
+        } else {
+            reads.add(read); // every acknowledged write is applied on the primary
+        }
         reads.serveReady(inSyncSet(), self, log.applied(), out);
     }
 
@@ -183,31 +225,49 @@ final class Primary {
         FollowerProgress stream = followers.streamOf(from);
         if (stream == null) {
             // The sender may be a wiped node whose new id the metadata has already bound.
-            if (message instanceof Report || message instanceof Corrupt) inSyncTracker.requestRead();
+            if (message instanceof Report || message instanceof Corrupt) {
+                inSyncTracker.requestRead();
+            }
             return;
         }
         switch (message) {
-            case Corrupt(_, long number) when number == stream.streamNumber() -> repair.onCorruptionReported(stream, now, out);
-            case Report report when report.stream() == stream.streamNumber() && !stream.accepted() && stream.phase() != FollowerProgress.Phase.CORRUPT ->
-                repair.onReport(stream, report, committed, now, out);
-            case Ack ack when ack.stream() == stream.streamNumber() && stream.accepted() && stream.phase() != FollowerProgress.Phase.CORRUPT ->
-                onAck(stream, ack, now, out);
-            case Gap(_, long number, Lsn next) when number == stream.streamNumber() && stream.isRunning() -> {
+            case Corrupt(_, long number) when number == stream.streamNumber() ->
+                    repair.onCorruptionReported(stream, now, out);
+            case Report report
+                    when report.stream() == stream.streamNumber()
+                            && !stream.accepted()
+                            && stream.phase() != FollowerProgress.Phase.CORRUPT ->
+                    repair.onReport(stream, report, committed, now, out);
+            case Ack ack
+                    when ack.stream() == stream.streamNumber()
+                            && stream.accepted()
+                            && stream.phase() != FollowerProgress.Phase.CORRUPT ->
+                    onAck(stream, ack, now, out);
+            case Gap(_, long number, Lsn next)
+                    when number == stream.streamNumber() && stream.isRunning() -> {
                 stream.recordResponse(now);
                 followers.ship(stream, next, now, out);
             }
             case ReadRequest(_, long number, long round) when number == stream.streamNumber() -> {
                 stream.recordResponse(now);
-                // A member outside the in-sync set may lack acknowledged writes. Until the inherited log is committed, the committed LSN may not cover them either.
+                // A member outside the in-sync set may lack acknowledged writes. Until the
+                // inherited log is committed, the committed LSN may not cover them either.
                 boolean mayDiffer = comparisons.mayDiffer(from);
-                if (!mayDiffer && inSyncTracker.contains(from) && committed.compareTo(inherited) >= 0) out.send(from, new ReadGrant(fence, number, round, committed));
+                if (!mayDiffer
+                        && inSyncTracker.contains(from)
+                        && committed.compareTo(inherited) >= 0) {
+                    out.send(from, new ReadGrant(fence, number, round, committed));
+                }
             }
             case Confirmed(_, long number, long round) when number == stream.streamNumber() -> {
                 stream.recordResponse(now);
                 reads.confirmedRounds(from, round);
                 reads.serveReady(inSyncSet(), self, log.applied(), out);
             }
-            case Compared compared when compared.stream() == stream.streamNumber() && stream.isRunning() && !repair.isDamaged() -> {
+            case Compared compared
+                    when compared.stream() == stream.streamNumber()
+                            && stream.isRunning()
+                            && !repair.isDamaged() -> {
                 stream.recordResponse(now);
                 outvoted |= comparisons.responses(from, compared, followers.all(), out);
             }
@@ -215,7 +275,10 @@ final class Primary {
         }
     }
 
-    /** Handles a refused connection. The member's process is down, so the primary does not wait for the replication timeout. */
+    /**
+     * Handles a refused connection. The member's process is down, so the primary does not wait for
+     * the replication timeout.
+     */
     void onConnectionRefused(MemberImage member, long now, Effects out) {
         FollowerProgress stream = followers.streamOf(member);
         if (stream == null) return;
@@ -225,17 +288,24 @@ final class Primary {
         if (inSyncTracker.contains(member)) inSyncTracker.proposeRemove(member, now, out);
     }
 
-    /** Handles the current state of the group, returned by a proposal or a metadata read. The group is in this primary's epoch. */
+    /**
+     * Handles the current state of the group, returned by a proposal or a metadata read. The group
+     * is in this primary's epoch.
+     */
     void onGroupRead(ShardGroupImage group, long now, Effects out) {
         if (!inSyncTracker.onGroupRead(group)) return;
         followers.updateMembers(group, now, out);
-        repair.maybeYield(now, out); // must run first, so that nothing is committed without the member that is ahead
+        // Must run first, so that nothing is committed without the member that is ahead.
+        repair.maybeYield(now, out);
         reads.serveReady(inSyncSet(), self, log.applied(), out);
         maybeAdvanceCommit(out);
         maybeExpandInSyncSet(now, out);
     }
 
-    /** Handles a view of this epoch, which carries the group version and the current minimum of in-sync members. A lower minimum may let pending writes commit. */
+    /**
+     * Handles a view of this epoch, which carries the group version and the current minimum of
+     * in-sync members. A lower minimum may let pending writes commit.
+     */
     void onView(long version, int minActiveMembers, Effects out) {
         inSyncTracker.onViewVersion(version);
         if (inSyncTracker.updateMinimum(minActiveMembers)) maybeAdvanceCommit(out);
@@ -272,11 +342,17 @@ final class Primary {
         return entry;
     }
 
-    /** Appends a checksum entry when one is due, and repeats unanswered comparison requests. The entry is replicated like any other, but no client waits for it. */
+    /**
+     * Appends a checksum entry when one is due, and repeats unanswered comparison requests. The
+     * entry is replicated like any other, but no client waits for it.
+     */
     private void maybeAppendChecksum(long now, Effects out) {
         if (repair.isDamaged()) return;
         comparisons.tick(followers.all(), now, out);
-        if (!comparisons.isDue(committed, log.last(), followers.all(), now) || writeRejection(now) != null) return;
+        if (!comparisons.isDue(committed, log.last(), followers.all(), now)
+                || writeRejection(now) != null) {
+            return;
+        }
         Lsn entry = append(null, now);
         comparisons.appended(entry, now);
         out.add(new Effect.AppendChecksum(entry, fence.epoch()));
@@ -284,27 +360,43 @@ final class Primary {
     }
 
     private @Nullable LynseError writeRejection(long now) {
-        if (handingOver || repair.memberAhead() != null) return new LynseError.NotPrimary(fence.group(), "the primary is handing over to another member");
+        if (handingOver || repair.memberAhead() != null) {
+            return new LynseError.NotPrimary(
+                    fence.group(), "the primary is handing over to another member");
+        }
         if (!inSyncTracker.meetsMinimum()) {
             return new LynseError.Unavailable(
-                    "shard group " + fence.group() + " has " + inSyncSet().members().size() + " active members, min_active_members is " + inSyncTracker.minActiveMembers(),
+                    "shard group "
+                            + fence.group()
+                            + " has "
+                            + inSyncSet().members().size()
+                            + " active members, min_active_members is "
+                            + inSyncTracker.minActiveMembers(),
                     RETRY_AFTER);
         }
         MemberImage unavailable = inSyncTracker.canShrink() ? null : findUnavailableMember(now);
         if (unavailable != null) {
             return new LynseError.Unavailable(
-                    "shard group " + fence.group() + " is waiting for " + unavailable + " and cannot continue without it: min_active_members is " + inSyncTracker.minActiveMembers(),
+                    "shard group "
+                            + fence.group()
+                            + " is waiting for "
+                            + unavailable
+                            + " and cannot continue without it: min_active_members is "
+                            + inSyncTracker.minActiveMembers(),
                     RETRY_AFTER);
         }
         if (log.last().value() - committed.value() >= settings.pendingWritesMax()) {
-            return new LynseError.Overloaded("too many writes are waiting for the replicas of shard group " + fence.group(), RETRY_AFTER);
+            return new LynseError.Overloaded(
+                    "too many writes are waiting for the replicas of shard group " + fence.group(),
+                    RETRY_AFTER);
         }
         return null;
     }
 
     private void onAck(FollowerProgress stream, Ack ack, long now, Effects out) {
         boolean firstAck = !stream.isRunning();
-        if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return; // a delayed Ack for data that is being replaced
+        // A delayed Ack for data that is being replaced.
+        if (firstAck && stream.phase() == FollowerProgress.Phase.FETCHING_SNAPSHOT) return;
         stream.markRunning();
         boolean advanced = stream.onAck(ack.durable(), ack.next(), ack.frames(), now);
         if (firstAck) followers.ship(stream, stream.keep().next(), now, out);
@@ -315,7 +407,8 @@ final class Primary {
     /** Commits and applies the entries that the whole in-sync set has on disk. */
     private void maybeAdvanceCommit(Effects out) {
         Lsn commitLsn = followers.minDurable(inSyncSet().members(), log.durable());
-        // Entries of this epoch are not committed below the minimum of in-sync members. The inherited log is exempt, because reads wait for it.
+        // Entries of this epoch are not committed below the minimum of in-sync members. The
+        // inherited log is exempt, because reads wait for it.
         if (!inSyncTracker.meetsMinimum()) commitLsn = EpochHistory.min(commitLsn, inherited);
         commitLsn = joining.limitCommit(commitLsn);
         if (commitLsn.compareTo(committed) <= 0) return;
@@ -325,14 +418,22 @@ final class Primary {
         followers.announceCommit(committed, out);
     }
 
-    /** Adds a replica to the in-sync set once it has every committed entry and the inherited log (rule 3). The check, the addition and the proposal happen in one step. */
+    /**
+     * Adds a replica to the in-sync set once it has every committed entry and the inherited log
+     * (rule 3). The check, the addition and the proposal happen in one step.
+     */
     private void maybeExpandInSyncSet(long now, Effects out) {
         if (!synchronous || inSyncSet().proposed() != null || repair.memberAhead() != null) return;
         Lsn caughtUpLsn = EpochHistory.max(committed, inherited);
         for (FollowerProgress stream : followers.all()) {
             if (!stream.isRunning() || inSyncSet().contains(stream.member())) continue;
-            // In an idle group, an unreachable replica lacks no entries, but adding it would delay the next read or write.
-            if (stream.isRefused() || isStalled(stream, now) || now - stream.streamActiveAt() >= settings.replicationTimeout().toNanos()) continue;
+            // In an idle group, an unreachable replica lacks no entries, but adding it would delay
+            // the next read or write.
+            if (stream.isRefused()
+                    || isStalled(stream, now)
+                    || now - stream.streamActiveAt() >= settings.replicationTimeout().toNanos()) {
+                continue;
+            }
             if (stream.durable().compareTo(caughtUpLsn) < 0) {
                 joining.maybeWaitFor(stream, now);
                 continue;
@@ -340,41 +441,70 @@ final class Primary {
             joining.onJoined(stream);
             stream.expectProgress(now);
             inSyncTracker.proposeAdd(stream.member(), now, out);
-            return; // one change at a time, because each proposal needs the version that the previous one produces
+            // One change at a time, because each proposal needs the version that the previous one
+            // produces.
+            return;
         }
     }
 
-    /** Returns an in-sync member to remove, or null. Such a member has timed out on an entry or a read confirmation, or has stopped responding. */
+    /**
+     * Returns an in-sync member to remove, or null. Such a member has timed out on an entry or a
+     * read confirmation, or has stopped responding.
+     */
     private @Nullable MemberImage findLaggingMember(long now) {
         if (!synchronous) return null;
         for (MemberImage member : inSyncSet().members()) {
             FollowerProgress stream = followers.streamOf(member);
             if (stream == null || member.equals(repair.memberAhead())) continue;
-            if (isStalled(stream, now) || reads.hasWaitedFor(member, readConfirmationTimeout(), now)) return member;
-            // A dead replica left in the in-sync set would keep a restarted primary waiting for it as a witness.
-            if (now - stream.lastResponseAt() >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) return member;
+            if (isStalled(stream, now)
+                    || reads.hasWaitedFor(member, readConfirmationTimeout(), now)) {
+                return member;
+            }
+            // A dead replica left in the in-sync set would keep a restarted primary waiting for it
+            // as a witness.
+            if (now - stream.lastResponseAt()
+                    >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) {
+                return member;
+            }
         }
         return null;
     }
 
-    /** Returns an in-sync member that would block a new write, or null. Such a member is lagging, or became unreachable while the group was idle. */
+    /**
+     * Returns an in-sync member that would block a new write, or null. Such a member is lagging, or
+     * became unreachable while the group was idle.
+     */
     private @Nullable MemberImage findUnavailableMember(long now) {
         for (MemberImage member : inSyncSet().members()) {
             FollowerProgress stream = followers.streamOf(member);
             if (stream == null) continue;
-            if (stream.isRefused() || !stream.isRunning() && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos()) return member;
+            if (stream.isRefused()
+                    || !stream.isRunning()
+                            && now - stream.lastProgressAt()
+                                    >= settings.replicationTimeout().toNanos()) {
+                return member;
+            }
         }
         return findLaggingMember(now);
     }
 
-    /** Returns the timeout for read confirmations. It is capped at the default replication timeout, because reads have short deadlines. */
+    /**
+     * Returns the timeout for read confirmations. It is capped at the default replication timeout,
+     * because reads have short deadlines.
+     */
     private Duration readConfirmationTimeout() {
         Duration defaultTimeout = ReplicationSettings.DEFAULT.replicationTimeout();
-        return settings.replicationTimeout().compareTo(defaultTimeout) < 0 ? settings.replicationTimeout() : defaultTimeout;
+        return settings.replicationTimeout().compareTo(defaultTimeout) < 0
+                ? settings.replicationTimeout()
+                : defaultTimeout;
     }
 
-    /** Returns whether the member lacks entries and has made no progress within the replication timeout. */
+    /**
+     * Returns whether the member lacks entries and has made no progress within the replication
+     * timeout.
+     */
     private boolean isStalled(FollowerProgress stream, long now) {
-        return !stream.durable().equals(log.last()) && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos();
+        return !stream.durable().equals(log.last())
+                && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos();
     }
 }

@@ -4,11 +4,17 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages between the members of a shard group. Any message may be delayed, duplicated or lost. Each one identifies its group, epoch and stream. A receiver in another epoch or stream ignores the message or responds with {@link Fenced}.
- * <p>A stream connects the primary to one member. It starts with {@code Hello}, {@code Report} and {@code Accept}, which is its only truncation (rule 5). The primary then sends {@code Frame} and {@code Commit}, and the follower sends {@code Ack}.
+ * The messages between the members of a shard group. Any message may be delayed, duplicated or
+ * lost. Each one identifies its group, epoch and stream. A receiver in another epoch or stream
+ * ignores the message or responds with {@link Fenced}.
+ *
+ * <p>A stream connects the primary to one member. It starts with {@code Hello}, {@code Report} and
+ * {@code Accept}, which is its only truncation (rule 5). The primary then sends {@code Frame} and
+ * {@code Commit}, and the follower sends {@code Ack}.
  */
 public sealed interface ReplicationMessage {
 
@@ -27,20 +33,27 @@ public sealed interface ReplicationMessage {
     record Hello(Fence fence, long stream, MemberImage to) implements ReplicationMessage {}
 
     /**
-     * The follower describes its log. It has persisted the stream's epoch before sending this message.
+     * The follower describes its log. It has persisted the stream's epoch before sending this
+     * message.
      *
-     * @param applied the highest LSN that is applied or submitted for applying; entries up to it cannot be truncated
+     * @param applied the highest LSN that is applied or submitted for applying; entries up to it
+     *     cannot be truncated
      */
-    record Report(Fence fence, long stream, EpochHistory history, Lsn applied) implements ReplicationMessage {}
+    record Report(Fence fence, long stream, EpochHistory history, Lsn applied)
+            implements ReplicationMessage {}
 
     /**
      * The follower must truncate its log after {@code keep}. Replication continues from there.
      *
      * @param inherited the end of the primary's log when its epoch began
      */
-    record Accept(Fence fence, long stream, Lsn keep, Lsn inherited) implements ReplicationMessage {}
+    record Accept(Fence fence, long stream, Lsn keep, Lsn inherited)
+            implements ReplicationMessage {}
 
-    /** The follower must fetch a snapshot, because the primary's log lacks entries that the follower needs, or the follower's data is unusable. */
+    /**
+     * The follower must fetch a snapshot, because the primary's log lacks entries that the follower
+     * needs, or the follower's data is unusable.
+     */
     record SnapshotRequired(Fence fence, long stream) implements ReplicationMessage {}
 
     /**
@@ -52,10 +65,20 @@ public sealed interface ReplicationMessage {
      * @param committed the primary's committed LSN, as in {@link Commit}
      */
     record Frame(
-            Fence fence, long stream, Lsn lsn, Epoch entryEpoch, int index, boolean last, @Nullable RequestKey writeId, Payload payload, Lsn committed)
+            Fence fence,
+            long stream,
+            Lsn lsn,
+            Epoch entryEpoch,
+            int index,
+            boolean last,
+            @Nullable RequestKey writeId,
+            Payload payload,
+            Lsn committed)
             implements ReplicationMessage {}
 
-    /** The follower received a frame out of order. The primary must resend from entry {@code next}. */
+    /**
+     * The follower received a frame out of order. The primary must resend from entry {@code next}.
+     */
     record Gap(Fence fence, long stream, Lsn next) implements ReplicationMessage {}
 
     /** The primary's heartbeat, with its committed LSN. */
@@ -66,34 +89,54 @@ public sealed interface ReplicationMessage {
      *
      * @param durable the highest LSN that is on the follower's disk and reconciled in this epoch
      * @param next the entry that the follower is receiving
-     * @param frames the frames of that entry received so far, which shows progress within a large entry
+     * @param frames the frames of that entry received so far, which shows progress within a large
+     *     entry
      */
-    record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames) implements ReplicationMessage {}
+    record Ack(Fence fence, long stream, Lsn durable, Lsn next, int frames)
+            implements ReplicationMessage {}
 
-    /** The follower's data is corrupt or marked for rebuild. Sent instead of a report, or at any time after it. The follower's earlier acknowledgements are no longer valid. */
+    /**
+     * The follower's data is corrupt or marked for rebuild. Sent instead of a report, or at any
+     * time after it. The follower's earlier acknowledgements are no longer valid.
+     */
     record Corrupt(Fence fence, long stream) implements ReplicationMessage {}
 
-    /** The primary's checksum at an LSN. The primary repeats this request until the follower has sent its final response. */
-    record Compare(Fence fence, long stream, Lsn lsn, Checksum checksum) implements ReplicationMessage {}
+    /**
+     * The primary's checksum at an LSN. The primary repeats this request until the follower has
+     * sent its final response.
+     */
+    record Compare(Fence fence, long stream, Lsn lsn, Checksum checksum)
+            implements ReplicationMessage {}
 
     /**
      * The follower's checksum at an LSN.
      *
      * @param verified whether the follower has verified its files since, and found them intact
      */
-    record Compared(Fence fence, long stream, Lsn lsn, Checksum checksum, boolean verified) implements ReplicationMessage {}
+    record Compared(Fence fence, long stream, Lsn lsn, Checksum checksum, boolean verified)
+            implements ReplicationMessage {}
 
-    /** A majority of the voters has a different checksum at this LSN. The follower must mark its data for rebuild. */
+    /**
+     * A majority of the voters has a different checksum at this LSN. The follower must mark its
+     * data for rebuild.
+     */
     record Outvoted(Fence fence, long stream, Lsn lsn) implements ReplicationMessage {}
 
-    /** The response to a message from an old epoch. It carries the highest epoch that the responder has seen. */
+    /**
+     * The response to a message from an old epoch. It carries the highest epoch that the responder
+     * has seen.
+     */
     record Fenced(Fence fence) implements ReplicationMessage {}
 
     /** The follower requests one confirmation for all its pending reads. */
     record ReadRequest(Fence fence, long stream, long round) implements ReplicationMessage {}
 
-    /** The primary confirms that the follower is in the in-sync set, and may serve reads once it has applied {@code committed}. */
-    record ReadGrant(Fence fence, long stream, long round, Lsn committed) implements ReplicationMessage {}
+    /**
+     * The primary confirms that the follower is in the in-sync set, and may serve reads once it has
+     * applied {@code committed}.
+     */
+    record ReadGrant(Fence fence, long stream, long round, Lsn committed)
+            implements ReplicationMessage {}
 
     /** The primary asks whether its epoch is still the highest, in order to serve strong reads. */
     record ConfirmEpoch(Fence fence, long stream, long round) implements ReplicationMessage {}

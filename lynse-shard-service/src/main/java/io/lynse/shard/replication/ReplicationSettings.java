@@ -5,15 +5,19 @@ import java.time.Duration;
 /**
  * Timeouts and limits of the replication protocol.
  *
- * @param replicationTimeout how long a member that lacks entries may make no progress before it is marked stale
+ * @param replicationTimeout how long a member that lacks entries may make no progress before it is
+ *     marked stale
  * @param heartbeat the interval between the primary's heartbeats to each member
  * @param retry the delay before an unanswered proposal, report or read is repeated
- * @param snapshotTimeout how long a member that is fetching a snapshot may be unresponsive before its stream is restarted; the member reports four times per timeout
- * @param handOverTimeout how long a primary rejects writes for a switchover before it accepts them again
+ * @param snapshotTimeout how long a member that is fetching a snapshot may be unresponsive before
+ *     its stream is restarted; the member reports four times per timeout
+ * @param handOverTimeout how long a primary rejects writes for a switchover before it accepts them
+ *     again
  * @param checksumInterval the interval between the primary's checksum entries
  * @param pendingWritesMax the maximum number of uncommitted entries; further writes are rejected
  * @param deduplicationWindow the number of entries for which the result of a write id is cached
- * @param applyLagMax the maximum number of entries that a follower may acknowledge beyond its applied LSN, which keeps promotions short
+ * @param applyLagMax the maximum number of entries that a follower may acknowledge beyond its
+ *     applied LSN, which keeps promotions short
  */
 public record ReplicationSettings(
         Duration replicationTimeout,
@@ -26,7 +30,15 @@ public record ReplicationSettings(
         int deduplicationWindow,
         int applyLagMax) {
 
-    public static final ReplicationSettings DEFAULT = new ReplicationSettings(
-            Duration.ofSeconds(1), Duration.ofMillis(250), Duration.ofMillis(500), Duration.ofSeconds(20), Duration.ofSeconds(5), Duration.ofSeconds(30),
-            10_000, 100_000, 10_000);
+    public static final ReplicationSettings DEFAULT =
+            new ReplicationSettings(
+                    Duration.ofSeconds(1),
+                    Duration.ofMillis(250),
+                    Duration.ofMillis(500),
+                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(30),
+                    10_000,
+                    100_000,
+                    10_000);
 }

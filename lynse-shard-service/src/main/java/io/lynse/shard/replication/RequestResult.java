@@ -12,7 +12,10 @@ public sealed interface RequestResult {
     /** The entry was appended but is not known to be committed. It may still take effect. */
     record Unknown(String reason) implements RequestResult {}
 
-    /** The entry was not appended and will never take effect. Also the result of a read that is not served here. */
+    /**
+     * The entry was not appended and will never take effect. Also the result of a read that is not
+     * served here.
+     */
     record Rejected(LynseError error) implements RequestResult {}
 
     /** All entries up to {@code applied} may be read now. */

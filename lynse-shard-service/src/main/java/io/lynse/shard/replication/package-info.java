@@ -1,6 +1,9 @@
 /**
- * The replication protocol of one shard group member, as a pure state machine that turns events into effects. It uses no threads, clocks, sockets or files.
- * <p>Comments cite the numbered rules of docs/internals/replication-model.md. docs/internals/replication.md maps each rule to its code and test.
+ * The replication protocol of one shard group member, as a pure state machine that turns events
+ * into effects. It uses no threads, clocks, sockets or files.
+ *
+ * <p>Comments cite the numbered rules of docs/internals/replication-model.md.
+ * docs/internals/replication.md maps each rule to its code and test.
  */
 @NullMarked
 package io.lynse.shard.replication;

@@ -4,18 +4,29 @@ import io.lynse.model.Deadline;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotReceiver;
-import java.time.Duration;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes {@code Effect.FetchFiles} and {@code Effect.InstallFiles}: fetches and installs a snapshot to rebuild this member. One fetch runs at a time, on its own thread, and belongs to one replication stream. A new fetch cancels the previous one and reuses the data that it staged. This class is thread-safe. */
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Executes {@code Effect.FetchFiles} and {@code Effect.InstallFiles}: fetches and installs a
+ * snapshot to rebuild this member. One fetch runs at a time, on its own thread, and belongs to one
+ * replication stream. A new fetch cancels the previous one and reuses the data that it staged. This
+ * class is thread-safe.
+ */
 public final class CatchUp implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
-    /** How long the lease is renewed after a fetch, so that the source retains the log after the snapshot. The limit is needed because some replicas never become in sync, such as asynchronous ones. */
+    /**
+     * How long the lease is renewed after a fetch, so that the source retains the log after the
+     * snapshot. The limit is needed because some replicas never become in sync, such as
+     * asynchronous ones.
+     */
     private static final Duration LOG_CATCH_UP_MAX = Duration.ofHours(1);
 
     private final LocalReplica storage;
@@ -28,14 +39,23 @@ public final class CatchUp implements AutoCloseable {
         private final SnapshotReceiver receiver;
         private final SnapshotFetch fetch;
         private final Thread thread;
-        private final Thread renewer = Thread.ofVirtual().name("catch-up-keep").unstarted(this::renewLease);
+        private final Thread renewer =
+                Thread.ofVirtual().name("catch-up-keep").unstarted(this::renewLease);
         private volatile boolean fetched;
 
-        Transfer(RemoteSnapshotSource source, long stream, SnapshotReceiver receiver, Consumer<SnapshotContents> onFetched) {
+        Transfer(
+                RemoteSnapshotSource source,
+                long stream,
+                SnapshotReceiver receiver,
+                Consumer<SnapshotContents> onFetched) {
             this.stream = stream;
             this.receiver = receiver;
             fetch = new SnapshotFetch(receiver, source);
-            thread = Thread.ofPlatform().daemon().name("lynse-catch-up").unstarted(() -> run(onFetched));
+            thread =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("lynse-catch-up")
+                            .unstarted(() -> run(onFetched));
         }
 
         private void run(Consumer<SnapshotContents> onFetched) {
@@ -44,7 +64,10 @@ public final class CatchUp implements AutoCloseable {
                 SnapshotContents contents = fetch.run();
                 if (contents == null) return;
                 fetched = true;
-                log.atInfo().addKeyValue("lsn", contents.applied()).addKeyValue("bytes", receiver.bytesTotal()).log("snapshot fetched and verified");
+                log.atInfo()
+                        .addKeyValue("lsn", contents.applied())
+                        .addKeyValue("bytes", receiver.bytesTotal())
+                        .log("snapshot fetched and verified");
                 onFetched.accept(contents);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
@@ -53,7 +76,11 @@ public final class CatchUp implements AutoCloseable {
             }
         }
 
-        /** Renews the lease, including while the snapshot is verified and while this member replays the log after it. Under steady writes that log exceeds what the source retains for a follower, and the rebuild would have to start over. */
+        /**
+         * Renews the lease, including while the snapshot is verified and while this member replays
+         * the log after it. Under steady writes that log exceeds what the source retains for a
+         * follower, and the rebuild would have to start over.
+         */
         private void renewLease() {
             try {
                 Deadline end = null;
@@ -102,11 +129,15 @@ public final class CatchUp implements AutoCloseable {
      * Starts fetching a snapshot. Cancels any running fetch and waits briefly for it to end.
      *
      * @param stream the replication stream that needs the snapshot
-     * @param onFetched called on another thread when the snapshot is staged and verified, but not after {@link #cancel}; it must only hand the result over, and must not call back into this class
+     * @param onFetched called on another thread when the snapshot is staged and verified, but not
+     *     after {@link #cancel}; it must only hand the result over, and must not call back into
+     *     this class
      */
-    public synchronized void fetch(RemoteSnapshotSource source, long stream, Consumer<SnapshotContents> onFetched) {
+    public synchronized void fetch(
+            RemoteSnapshotSource source, long stream, Consumer<SnapshotContents> onFetched) {
         cancel();
-        if (installed != null) installed.releaseLease(); // the leased snapshot is older than the one needed now
+        // The leased snapshot is older than the one needed now.
+        if (installed != null) installed.releaseLease();
         installed = null;
         running = new Transfer(source, stream, storage.snapshotReceiver(), onFetched);
         running.thread.start();
@@ -114,25 +145,36 @@ public final class CatchUp implements AutoCloseable {
     }
 
     /**
-     * Replaces this node's copy by what was fetched, see {@link LocalReplica#install}. Waits for that.
+     * Replaces this node's copy by what was fetched, see {@link LocalReplica#install}. Waits for
+     * that.
+     *
      * @throws IllegalStateException if nothing was fetched for that stream
      */
     public synchronized void install(long stream) {
         Transfer current = running;
-        if (current == null || current.stream != stream || !current.fetched) throw new IllegalStateException("no snapshot was fetched for stream " + stream);
+        if (current == null || current.stream != stream || !current.fetched) {
+            throw new IllegalStateException("no snapshot was fetched for stream " + stream);
+        }
         running = null;
         installed = current;
         storage.install(current.receiver);
     }
 
-    /** Cancels the fetch because the log suffices or another stream has started. The staged data is kept for a day. */
+    /**
+     * Cancels the fetch because the log suffices or another stream has started. The staged data is
+     * kept for a day.
+     */
     public synchronized void cancel() {
         Transfer before = running;
         running = null;
         if (before != null) before.cancelAndWait();
     }
 
-    /** Releases the lease and deletes the staged data once this member has caught up. Do not call it earlier: until the stream runs, only the lease makes the source retain the log after the snapshot. */
+    /**
+     * Releases the lease and deletes the staged data once this member has caught up. Do not call it
+     * earlier: until the stream runs, only the lease makes the source retain the log after the
+     * snapshot.
+     */
     public synchronized void discard() {
         Transfer current = running;
         Transfer leaseHolder = current == null ? installed : current;
@@ -146,7 +188,13 @@ public final class CatchUp implements AutoCloseable {
         Transfer current = running;
         if (current == null) return CatchUpProgress.NONE;
         CatchUpProgress fetchProgress = current.fetch.progress();
-        return current.fetched ? new CatchUpProgress(CatchUpProgress.Phase.FETCHED, fetchProgress.bytesDone(), fetchProgress.bytesTotal(), "") : fetchProgress;
+        return current.fetched
+                ? new CatchUpProgress(
+                        CatchUpProgress.Phase.FETCHED,
+                        fetchProgress.bytesDone(),
+                        fetchProgress.bytesTotal(),
+                        "")
+                : fetchProgress;
     }
 
     @Override

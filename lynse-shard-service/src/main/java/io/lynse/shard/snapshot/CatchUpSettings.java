@@ -11,12 +11,20 @@ import java.time.Duration;
  */
 public record CatchUpSettings(long bytesPerSecond, Duration leaseTimeout, int receiversMax) {
 
-    public static final CatchUpSettings DEFAULT = new CatchUpSettings(100_000_000, Duration.ofMinutes(2), 4);
+    public static final CatchUpSettings DEFAULT =
+            new CatchUpSettings(100_000_000, Duration.ofMinutes(2), 4);
 
     public CatchUpSettings {
-        if (bytesPerSecond < 1) throw new IllegalArgumentException("bytesPerSecond must be at least 1: " + bytesPerSecond);
-        if (!leaseTimeout.isPositive()) throw new IllegalArgumentException("leaseTimeout must be positive: " + leaseTimeout);
-        if (receiversMax < 1) throw new IllegalArgumentException("receiversMax must be at least 1: " + receiversMax);
+        if (bytesPerSecond < 1) {
+            throw new IllegalArgumentException(
+                    "bytesPerSecond must be at least 1: " + bytesPerSecond);
+        }
+        if (!leaseTimeout.isPositive()) {
+            throw new IllegalArgumentException("leaseTimeout must be positive: " + leaseTimeout);
+        }
+        if (receiversMax < 1) {
+            throw new IllegalArgumentException("receiversMax must be at least 1: " + receiversMax);
+        }
     }
 
     public CatchUpSettings withBytesPerSecond(long bytes) {

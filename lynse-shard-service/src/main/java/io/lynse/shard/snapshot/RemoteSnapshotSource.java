@@ -2,10 +2,14 @@ package io.lynse.shard.snapshot;
 
 import io.lynse.storage.snapshot.CheckpointManifest;
 import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Another member from which this node fetches a snapshot. All methods block and fail with LynseException, which is NotFound if the lease no longer exists. */
+/**
+ * Another member from which this node fetches a snapshot. All methods block and fail with
+ * LynseException, which is NotFound if the lease no longer exists.
+ */
 public interface RemoteSnapshotSource {
 
     /**
@@ -34,7 +38,8 @@ public interface RemoteSnapshotSource {
     Lease acquireLease(boolean forceNew);
 
     /**
-     * Fetches ranges of files. The call may end early, and the chunks delivered until then remain valid.
+     * Fetches ranges of files. The call may end early, and the chunks delivered until then remain
+     * valid.
      *
      * @param ranges the ranges, at most {@link SnapshotFetch#BYTES_PER_CALL_MAX} bytes in total
      */

@@ -2,19 +2,26 @@ package io.lynse.shard.snapshot;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
-import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.CorruptSnapshotException;
-import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.storage.snapshot.IncomingFiles.AppendResult;
 import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotReceiver;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches and verifies another member's snapshot, until it succeeds or is cancelled. After a failure it resumes where it stopped, with exponential backoff while there is no progress. Corrupt files are fetched again, and an expired lease is replaced by one on a newer snapshot. To switch sources, cancel this fetch and start a new one; staged data is reused. */
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Fetches and verifies another member's snapshot, until it succeeds or is cancelled. After a
+ * failure it resumes where it stopped, with exponential backoff while there is no progress. Corrupt
+ * files are fetched again, and an expired lease is replaced by one on a newer snapshot. To switch
+ * sources, cancel this fetch and start a new one; staged data is reused.
+ */
 public final class SnapshotFetch {
 
     /** The maximum number of bytes requested in one call, under one deadline. */
@@ -29,7 +36,8 @@ public final class SnapshotFetch {
     private volatile boolean cancelled;
     private volatile boolean verifying;
     private volatile String lastError = "";
-    private RemoteSnapshotSource.@Nullable Lease stagedLease; // the lease whose manifest the staged data was checked against
+    // The lease whose manifest the staged data was checked against.
+    private RemoteSnapshotSource.@Nullable Lease stagedLease;
     private volatile @Nullable String leaseId;
 
     /** Aborts a running call. */
@@ -67,7 +75,9 @@ public final class SnapshotFetch {
                 continue;
             } catch (CorruptChunk corrupt) {
                 lastError = String.valueOf(corrupt.getMessage());
-            } catch (RuntimeException failed) { // a local disk error, or an invalid response from the source
+            } catch (
+                    RuntimeException
+                            failed) { // a local disk error, or an invalid response from the source
                 stagedLease = null;
                 lastError = String.valueOf(failed.getMessage());
             }
@@ -76,7 +86,10 @@ public final class SnapshotFetch {
             boolean progressed = receiver.bytesDone() > previousBytes;
             previousBytes = receiver.bytesDone();
             backoff = progressed ? BACKOFF_MIN : min(backoff.multipliedBy(2), BACKOFF_MAX);
-            log.atWarn().addKeyValue("bytes_done", previousBytes).addKeyValue("bytes_total", receiver.bytesTotal()).log("snapshot fetch failed and will be retried: {}", lastError);
+            log.atWarn()
+                    .addKeyValue("bytes_done", previousBytes)
+                    .addKeyValue("bytes_total", receiver.bytesTotal())
+                    .log("snapshot fetch failed and will be retried: {}", lastError);
             sleepUnlessCancelled(backoff);
         }
         return null;
@@ -85,21 +98,34 @@ public final class SnapshotFetch {
     private @Nullable SnapshotContents attempt(boolean forceNew) {
         RemoteSnapshotSource.Lease lease = source.acquireLease(forceNew);
         leaseId = lease.id();
-        if (stagedLease == null || !stagedLease.id().equals(lease.id())) receiver.begin(lease.manifest()); // reads all staged data
+        // Reads all staged data.
+        if (stagedLease == null || !stagedLease.id().equals(lease.id())) {
+            receiver.begin(lease.manifest());
+        }
         stagedLease = lease;
-        for (List<MissingRange> missing = receiver.missing(); !missing.isEmpty(); missing = receiver.missing()) {
+        for (List<MissingRange> missing = receiver.missing();
+                !missing.isEmpty();
+                missing = receiver.missing()) {
             if (cancelled) return null;
-            source.fetch(lease.id(), nextBatch(missing), (file, offset, chunk) -> {
-                if (cancelled) throw new Cancelled();
-                if (receiver.append(file, offset, chunk) == AppendResult.CORRUPT) throw new CorruptChunk(lease.manifest().files().get(file).path());
-                lastError = "";
-            });
+            source.fetch(
+                    lease.id(),
+                    nextBatch(missing),
+                    (file, offset, chunk) -> {
+                        if (cancelled) throw new Cancelled();
+                        if (receiver.append(file, offset, chunk) == AppendResult.CORRUPT) {
+                            throw new CorruptChunk(lease.manifest().files().get(file).path());
+                        }
+                        lastError = "";
+                    });
         }
         verifying = true;
         return receiver.verify(() -> cancelled);
     }
 
-    /** The file is fetched again after a backoff, because the corruption recurs if the source's disk is at fault. */
+    /**
+     * The file is fetched again after a backoff, because the corruption recurs if the source's disk
+     * is at fault.
+     */
     private static final class CorruptChunk extends RuntimeException {
         CorruptChunk(String path) {
             super(path + " failed checksum verification after transfer");
@@ -136,7 +162,9 @@ public final class SnapshotFetch {
         try {
             source.releaseLease(id);
         } catch (LynseException failure) {
-            log.atInfo().log("could not release the snapshot lease; it will expire on the source: {}", failure.getMessage());
+            log.atInfo().log(
+                    "could not release the snapshot lease; it will expire on the source: {}",
+                    failure.getMessage());
         }
     }
 
@@ -147,7 +175,11 @@ public final class SnapshotFetch {
     }
 
     CatchUpProgress progress() {
-        return new CatchUpProgress(verifying ? CatchUpProgress.Phase.VERIFYING : CatchUpProgress.Phase.FETCHING, receiver.bytesDone(), receiver.bytesTotal(), lastError);
+        return new CatchUpProgress(
+                verifying ? CatchUpProgress.Phase.VERIFYING : CatchUpProgress.Phase.FETCHING,
+                receiver.bytesDone(),
+                receiver.bytesTotal(),
+                lastError);
     }
 
     private static Duration min(Duration a, Duration b) {
@@ -156,6 +188,8 @@ public final class SnapshotFetch {
 
     private synchronized void sleepUnlessCancelled(Duration time) throws InterruptedException {
         long until = System.nanoTime() + time.toNanos();
-        for (long left = time.toNanos(); !cancelled && left > 0; left = until - System.nanoTime()) wait(left / 1_000_000, (int) (left % 1_000_000));
+        for (long left = time.toNanos(); !cancelled && left > 0; left = until - System.nanoTime()) {
+            wait(left / 1_000_000, (int) (left % 1_000_000));
+        }
     }
 }

@@ -4,6 +4,10 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.snapshot.SnapshotLease;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -11,10 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The snapshot leases that this node holds for other members, one per receiver. A receiver that asks again gets its existing lease, so that it can resume. A lease that is unused for too long expires. This class is thread-safe. */
+/**
+ * The snapshot leases that this node holds for other members, one per receiver. A receiver that
+ * asks again gets its existing lease, so that it can resume. A lease that is unused for too long
+ * expires. This class is thread-safe.
+ */
 public final class SnapshotLeases implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SnapshotLeases.class);
@@ -25,7 +31,8 @@ public final class SnapshotLeases implements AutoCloseable {
     private final CatchUpSettings settings;
     private final LongSupplier clock;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
-    private final ReentrantLock creationLock = new ReentrantLock(); // one snapshot is created at a time
+    // One snapshot is created at a time.
+    private final ReentrantLock creationLock = new ReentrantLock();
     private volatile boolean closed;
 
     /** A snapshot that is leased to one receiver. */
@@ -50,10 +57,14 @@ public final class SnapshotLeases implements AutoCloseable {
     }
 
     /**
-     * @param createSnapshot  takes a checkpoint for a node, see {@link io.lynse.storage.LocalReplica#leaseSnapshot}
+     * @param createSnapshot takes a checkpoint for a node, see {@link
+     *     io.lynse.storage.LocalReplica#leaseSnapshot}
      * @param clock a monotonic clock
      */
-    public SnapshotLeases(Function<NodeId, SnapshotLease> createSnapshot, CatchUpSettings settings, LongSupplier clock) {
+    public SnapshotLeases(
+            Function<NodeId, SnapshotLease> createSnapshot,
+            CatchUpSettings settings,
+            LongSupplier clock) {
         this.createSnapshot = createSnapshot;
         this.settings = settings;
         this.clock = clock;
@@ -61,24 +72,38 @@ public final class SnapshotLeases implements AutoCloseable {
     }
 
     /**
-     * What is held for a taker; if there is nothing, or it wants another, a checkpoint is taken. Waits.
-     * @throws LynseException Overloaded: too many are held for others; as {@link io.lynse.storage.LocalReplica#leaseSnapshot}
+     * What is held for a taker; if there is nothing, or it wants another, a checkpoint is taken.
+     * Waits.
+     *
+     * @throws LynseException Overloaded: too many are held for others; as {@link
+     *     io.lynse.storage.LocalReplica#leaseSnapshot}
      */
     public Lease acquire(NodeId receiver, boolean forceNew) {
         creationLock.lock();
         try {
-            if (closed) throw new LynseException(new LynseError.Unavailable("the node is stopping", RETRY_AFTER));
+            if (closed) {
+                throw new LynseException(
+                        new LynseError.Unavailable("the node is stopping", RETRY_AFTER));
+            }
             for (Lease each : leases.values()) {
                 if (!each.receiver.equals(receiver)) continue;
                 if (!forceNew && !each.checkpoint.hasEnded()) return touch(each);
                 remove(each);
             }
             if (leases.size() >= settings.receiversMax()) {
-                throw new LynseException(new LynseError.Overloaded("this node is already sending snapshots to " + leases.size() + " other nodes", RETRY_AFTER));
+                throw new LynseException(
+                        new LynseError.Overloaded(
+                                "this node is already sending snapshots to "
+                                        + leases.size()
+                                        + " other nodes",
+                                RETRY_AFTER));
             }
             var created = new Lease(receiver, createSnapshot.apply(receiver));
             leases.put(created.id, touch(created));
-            log.atInfo().addKeyValue("taker", receiver).addKeyValue("lsn", created.checkpoint.lsn()).addKeyValue("bytes", created.checkpoint.manifest().bytes())
+            log.atInfo()
+                    .addKeyValue("taker", receiver)
+                    .addKeyValue("lsn", created.checkpoint.lsn())
+                    .addKeyValue("bytes", created.checkpoint.manifest().bytes())
                     .log("snapshot lease granted");
             return created;
         } finally {
@@ -111,7 +136,10 @@ public final class SnapshotLeases implements AutoCloseable {
     void expireLeases() {
         long now = clock.getAsLong();
         for (Lease each : leases.values()) {
-            if (each.checkpoint.hasEnded() || now - each.usedAt > settings.leaseTimeout().toNanos()) remove(each);
+            if (each.checkpoint.hasEnded()
+                    || now - each.usedAt > settings.leaseTimeout().toNanos()) {
+                remove(each);
+            }
         }
     }
 
@@ -123,7 +151,10 @@ public final class SnapshotLeases implements AutoCloseable {
     private void remove(Lease lease) {
         if (leases.remove(lease.id) == null) return;
         lease.checkpoint.close();
-        log.atInfo().addKeyValue("taker", lease.receiver).addKeyValue("lsn", lease.checkpoint.lsn()).log("snapshot lease released");
+        log.atInfo()
+                .addKeyValue("taker", lease.receiver)
+                .addKeyValue("lsn", lease.checkpoint.lsn())
+                .log("snapshot lease released");
     }
 
     private void runExpiry() {

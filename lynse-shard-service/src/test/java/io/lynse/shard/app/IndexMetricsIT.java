@@ -3,22 +3,25 @@ package io.lynse.shard.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the index metrics of a running node from index creation to removal. {@link SmallHeapIT} covers a failed build. */
+/**
+ * Tests the index metrics of a running node from index creation to removal. {@link SmallHeapIT}
+ * covers a failed build.
+ */
 class IndexMetricsIT {
 
     private static final int ROWS = 3_000;
     private static final String COLLECTION = "{\"database_name\":\"d\",\"collection_name\":\"c\"";
     private static final String LABELS = "{collection=\"c\",database=\"d\"";
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void metricsFollowTheIndexLifecycle() throws InterruptedException {
@@ -27,27 +30,61 @@ class IndexMetricsIT {
             node.post("/required_collection", COLLECTION + ",\"dim\":2}");
             add(node, 0, ROWS);
             assertThat(metrics(node))
-                    .contains(state("none", 1), state("building", 0), state("ready", 0), state("failed", 0), "lynse_index_build_heap_max_bytes ")
+                    .contains(
+                            state("none", 1),
+                            state("building", 0),
+                            state("ready", 0),
+                            state("failed", 0),
+                            "lynse_index_build_heap_max_bytes ")
                     .doesNotContain("lynse_index_unlinked_rows{", "lynse_index_builds_total{");
 
             // This build takes much longer than the scrapes that observe it.
-            Thread building = Thread.ofVirtual().start(() -> node.post(
-                    "/build_index", COLLECTION + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":200,\"ef_construction\":3200}}"));
-            String during = await().atMost(Duration.ofMinutes(1)).until(() -> metrics(node), text -> value(text, "lynse_index_build_progress") > 0);
+            Thread building =
+                    Thread.ofVirtual()
+                            .start(
+                                    () ->
+                                            node.post(
+                                                    "/build_index",
+                                                    COLLECTION
+                                                            + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":200,\"ef_construction\":3200}}"));
+            String during =
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(
+                                    () -> metrics(node),
+                                    text -> value(text, "lynse_index_build_progress") > 0);
             assertThat(value(during, "lynse_index_build_progress")).isLessThanOrEqualTo(1);
-            assertThat(during).contains(state("building", 1), state("none", 0), series("lynse_index_unlinked_rows", ROWS), series("lynse_index_linked_rows", 0));
+            assertThat(during)
+                    .contains(
+                            state("building", 1),
+                            state("none", 0),
+                            series("lynse_index_unlinked_rows", ROWS),
+                            series("lynse_index_linked_rows", 0));
 
-            assertThat(node.post("/build_index", COLLECTION + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":20}}").status()).isEqualTo(200);
+            assertThat(
+                            node.post(
+                                            "/build_index",
+                                            COLLECTION
+                                                    + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":20}}")
+                                    .status())
+                    .isEqualTo(200);
             add(node, ROWS, 50);
             String after = metrics(node);
-            assertThat(after).contains(
-                    state("ready", 1), state("building", 0), series("lynse_index_linked_rows", ROWS), series("lynse_index_unlinked_rows", 50),
-                    series("lynse_index_build_progress", 0), series("lynse_index_builds_total", 1), series("lynse_index_build_failures_total", 0));
+            assertThat(after)
+                    .contains(
+                            state("ready", 1),
+                            state("building", 0),
+                            series("lynse_index_linked_rows", ROWS),
+                            series("lynse_index_unlinked_rows", 50),
+                            series("lynse_index_build_progress", 0),
+                            series("lynse_index_builds_total", 1),
+                            series("lynse_index_build_failures_total", 0));
             assertThat(value(after, "lynse_index_build_seconds_total")).isPositive();
             assertThat(after).doesNotContain("lynse_index_problem{");
 
             assertThat(node.post("/remove_index", COLLECTION + "}").status()).isEqualTo(200);
-            assertThat(metrics(node)).contains(state("none", 1), state("ready", 0)).doesNotContain("lynse_index_linked_rows{");
+            assertThat(metrics(node))
+                    .contains(state("none", 1), state("ready", 0))
+                    .doesNotContain("lynse_index_linked_rows{");
             node.post("/drop_collection", COLLECTION + "}");
             assertThat(metrics(node)).doesNotContain("lynse_index_state{");
             assertThat(building.join(Duration.ofSeconds(30))).isTrue();
@@ -55,9 +92,25 @@ class IndexMetricsIT {
     }
 
     private static void add(RunningNode node, int from, int count) {
-        String ids = IntStream.range(from, from + count).mapToObj(Integer::toString).collect(Collectors.joining(","));
-        String vectors = IntStream.range(from, from + count).mapToObj(i -> "[" + i % 61 + "," + i / 61 + "]").collect(Collectors.joining(","));
-        assertThat(node.post("/add", COLLECTION + ",\"ids\":[" + ids + "],\"vectors\":[" + vectors + "]}").status()).isEqualTo(200);
+        String ids =
+                IntStream.range(from, from + count)
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(","));
+        String vectors =
+                IntStream.range(from, from + count)
+                        .mapToObj(i -> "[" + i % 61 + "," + i / 61 + "]")
+                        .collect(Collectors.joining(","));
+        assertThat(
+                        node.post(
+                                        "/add",
+                                        COLLECTION
+                                                + ",\"ids\":["
+                                                + ids
+                                                + "],\"vectors\":["
+                                                + vectors
+                                                + "]}")
+                                .status())
+                .isEqualTo(200);
     }
 
     private static String metrics(RunningNode node) {
@@ -74,7 +127,10 @@ class IndexMetricsIT {
 
     /** Returns the value of a series, or -1 if it is absent. */
     private static double value(String metrics, String name) {
-        return metrics.lines().filter(line -> line.startsWith(name + LABELS + "} ")).mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
-                .findFirst().orElse(-1);
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + LABELS + "} "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
+                .findFirst()
+                .orElse(-1);
     }
 }

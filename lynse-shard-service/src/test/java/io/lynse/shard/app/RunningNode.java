@@ -3,12 +3,14 @@ package io.lynse.shard.app;
 import io.lynse.http.app.ServeOptions;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ConfigurableApplicationContext;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.springframework.context.ConfigurableApplicationContext;
 
 /** A complete node in the test JVM on ephemeral ports, with an HTTP client for it. */
 final class RunningNode implements AutoCloseable {
@@ -26,9 +28,20 @@ final class RunningNode implements AutoCloseable {
      * @param key the API key to send with every request, or null
      */
     static RunningNode start(Path directory, Map<String, Object> overrides, @Nullable String key) {
-        var properties = new HashMap<String, Object>(Map.of("lynse.data-dir", directory.toString(), "server.port", 0, "lynse.grpc.port", 0, "lynse.warm-up", false));
+        var properties =
+                new HashMap<String, Object>(
+                        Map.of(
+                                "lynse.data-dir",
+                                directory.toString(),
+                                "server.port",
+                                0,
+                                "lynse.grpc.port",
+                                0,
+                                "lynse.warm-up",
+                                false));
         properties.putAll(overrides);
-        return new RunningNode(new ServeOptions().application(ShardNode.class, properties).run(), key);
+        return new RunningNode(
+                new ServeOptions().application(ShardNode.class, properties).run(), key);
     }
 
     private RunningNode(ConfigurableApplicationContext context, @Nullable String key) {

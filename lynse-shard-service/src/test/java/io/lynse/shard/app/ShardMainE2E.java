@@ -6,6 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,19 +21,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Starts the packaged jar through the launcher, as users do, and tests startup errors and shutdown. */
+/**
+ * Starts the packaged jar through the launcher, as users do, and tests startup errors and shutdown.
+ */
 @Tag("long")
 class ShardMainE2E {
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(300); // allows for a busy machine; an exited process is detected immediately
+    // Allows for a busy machine; an exited process is detected immediately.
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(300);
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final List<LynseProcess> started = new ArrayList<>();
 
@@ -41,33 +45,63 @@ class ShardMainE2E {
         int port = FreePorts.find(1).getFirst();
         LynseProcess first = serve("--port", "" + port, "--data-dir=" + directory.resolve("data"));
         first.awaitReady(Api.at(port));
-        assertThat(first.output()).contains("Starting LynseDB server on 127.0.0.1:" + port + " (root: " + directory.resolve("data") + ")\n");
-        assertThat(first.output()).as("the log in a file is JSON").contains("\"message\":\"grpc listening\"");
+        assertThat(first.output())
+                .contains(
+                        "Starting LynseDB server on 127.0.0.1:"
+                                + port
+                                + " (root: "
+                                + directory.resolve("data")
+                                + ")\n");
+        assertThat(first.output())
+                .as("the log in a file is JSON")
+                .contains("\"message\":\"grpc listening\"");
         post(port, "/create_database", "{\"database_name\":\"docs\"}");
-        post(port, "/required_collection", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"dim\":1}");
-        post(port, "/add", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1]]}");
+        post(
+                port,
+                "/required_collection",
+                "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"dim\":1}");
+        post(
+                port,
+                "/add",
+                "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1]]}");
         first.kill();
 
-        LynseProcess second = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
+        LynseProcess second =
+                serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
         second.awaitReady(Api.at(port));
-        post(port, "/add", "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[2],\"vectors\":[[2]]}");
+        post(
+                port,
+                "/add",
+                "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[2],\"vectors\":[[2]]}");
         second.stop(Duration.ofMinutes(1));
 
-        LynseProcess third = serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
+        LynseProcess third =
+                serve("--port", "" + port, "--data-dir", directory.resolve("data").toString());
         third.awaitReady(Api.at(port));
-        assertThat(post(port, "/collection_shape", "{\"database_name\":\"docs\",\"collection_name\":\"c\"}")).contains("[2,1]");
+        assertThat(
+                        post(
+                                port,
+                                "/collection_shape",
+                                "{\"database_name\":\"docs\",\"collection_name\":\"c\"}"))
+                .contains("[2,1]");
     }
 
     @Test
     void startupErrorIsOneLineWithoutStackTrace() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
-        LynseProcess unusable = serve("--port", "" + FreePorts.find(1).getFirst(), "--data-dir", file.toString());
+        LynseProcess unusable =
+                serve("--port", "" + FreePorts.find(1).getFirst(), "--data-dir", file.toString());
         assertStartupFails(unusable, file.toString());
 
         assertStartupFails(serve("--prot", "1"), "--prot");
 
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            LynseProcess late = serve("--port", "" + occupied.getLocalPort(), "--data-dir", directory.resolve("data").toString());
+            LynseProcess late =
+                    serve(
+                            "--port",
+                            "" + occupied.getLocalPort(),
+                            "--data-dir",
+                            directory.resolve("data").toString());
             assertStartupFails(late, "port " + occupied.getLocalPort() + " (HTTP)");
         }
     }
@@ -76,16 +110,28 @@ class ShardMainE2E {
     void printsTheVersionFromTheManifest() throws Exception {
         LynseProcess process = serve("--version");
         assertThat(process.awaitExit()).isZero();
-        assertThat(process.output().lines()).anyMatch(line -> line.matches("lynse \\d+\\.\\d+\\.\\d+.*"));
+        assertThat(process.output().lines())
+                .anyMatch(line -> line.matches("lynse \\d+\\.\\d+\\.\\d+.*"));
     }
 
     @Test
     void theTextLogHasReadableLinesAndNoFrameworkMessages() throws Exception {
         int port = FreePorts.find(1).getFirst();
-        LynseProcess process = serve("--port=" + port, "--data-dir=" + directory.resolve("data"), "--log-format=text");
+        LynseProcess process =
+                serve(
+                        "--port=" + port,
+                        "--data-dir=" + directory.resolve("data"),
+                        "--log-format=text");
         process.awaitReady(Api.at(port));
-        await().atMost(START_TIMEOUT).untilAsserted(() -> assertThat(process.output())
-                .containsPattern("(?m)^[-0-9]+ [:.0-9]+ INFO  server started .*port=\"" + port + "\""));
+        await().atMost(START_TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(process.output())
+                                        .containsPattern(
+                                                "(?m)^[-0-9]+ [:.0-9]+ INFO  server started"
+                                                        + " .*port=\""
+                                                        + port
+                                                        + "\""));
         assertThat(process.output()).doesNotContain("@timestamp", "Tomcat", "Servlet", "ShardNode");
     }
 
@@ -99,9 +145,14 @@ class ShardMainE2E {
     private LynseProcess serve(String... flags) throws IOException {
         var arguments = new ArrayList<>(List.of("serve"));
         arguments.addAll(List.of(flags));
-        var environment = Map.of(
-                "JAVA_HOME", System.getProperty("java.home"), "LYNSE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlynse.warm-up=false");
-        LynseProcess process = LynseProcess.start("out-" + started.size(), directory, environment, arguments);
+        var environment =
+                Map.of(
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "LYNSE_JAVA_OPTS",
+                        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlynse.warm-up=false");
+        LynseProcess process =
+                LynseProcess.start("out-" + started.size(), directory, environment, arguments);
         started.add(process);
         return process;
     }

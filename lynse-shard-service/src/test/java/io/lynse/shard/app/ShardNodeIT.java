@@ -19,6 +19,10 @@ import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,8 +32,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node through its public port. */
 class ShardNodeIT {
@@ -37,8 +39,7 @@ class ShardNodeIT {
     private static final String DB = "\"database_name\":\"docs\"";
     private static final String COLLECTION = "{" + DB + ",\"collection_name\":\"articles\"";
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void rowsAreFoundAndSurviveARestart() {
@@ -47,12 +48,16 @@ class ShardNodeIT {
             assertThat(search(node)).isEqualTo("[2,\"one\"]");
         }
         try (var node = RunningNode.start(directory)) {
-            assertThat(node.get("/list_databases").json().at("/params/databases").toString()).isEqualTo("[\"docs\"]");
+            assertThat(node.get("/list_databases").json().at("/params/databases").toString())
+                    .isEqualTo("[\"docs\"]");
             assertThat(search(node)).isEqualTo("[2,\"one\"]");
             var head = node.post("/head", COLLECTION + "}").json().at("/params/head");
-            assertThat(head.toString()).isEqualTo("[[[1.0,0.0],[0.0,2.0]],[\"one\",2],[{\"n\":1},{}]]");
-            assertThat(node.post("/add", COLLECTION + ",\"ids\":[2],\"vectors\":[[1,1]]}").text()).contains("external id 2 already exists");
-            assertThat(node.post("/add", COLLECTION + ",\"ids\":[3],\"vectors\":[[1,1]]}").status()).isEqualTo(200);
+            assertThat(head.toString())
+                    .isEqualTo("[[[1.0,0.0],[0.0,2.0]],[\"one\",2],[{\"n\":1},{}]]");
+            assertThat(node.post("/add", COLLECTION + ",\"ids\":[2],\"vectors\":[[1,1]]}").text())
+                    .contains("external id 2 already exists");
+            assertThat(node.post("/add", COLLECTION + ",\"ids\":[3],\"vectors\":[[1,1]]}").status())
+                    .isEqualTo(200);
         }
     }
 
@@ -60,7 +65,10 @@ class ShardNodeIT {
     void standaloneNodeExposesNoClusterConfig() {
         try (var node = RunningNode.start(directory)) {
             addRows(node);
-            var config = node.post("/get_collection_config", COLLECTION + "}").json().at("/params/config");
+            var config =
+                    node.post("/get_collection_config", COLLECTION + "}")
+                            .json()
+                            .at("/params/config");
             assertThat(config.has("integer_id_routing")).isFalse();
             assertThat(config.at("/dim").intValue()).isEqualTo(2);
         }
@@ -70,11 +78,17 @@ class ShardNodeIT {
     void healthRoutesAndMetricsDescribeTheNode() {
         try (var node = RunningNode.start(directory)) {
             addRows(node);
-            assertThat(node.get("/readyz").json().at("/root_path").stringValue()).isEqualTo(directory.toString());
+            assertThat(node.get("/readyz").json().at("/root_path").stringValue())
+                    .isEqualTo(directory.toString());
             assertThat(node.get("/healthz").json().at("/status").stringValue()).isEqualTo("ok");
-            assertThat(node.get("/").json().at("/message").stringValue()).isEqualTo("LynseDB HTTP API");
+            assertThat(node.get("/").json().at("/message").stringValue())
+                    .isEqualTo("LynseDB HTTP API");
             assertThat(node.get("/metrics").text())
-                    .contains("lynse_rows 2.0", "lynse_last_lsn 3.0", "lynse_primary_epoch 1.0", "lynse_role{role=\"standalone\"} 1.0");
+                    .contains(
+                            "lynse_rows 2.0",
+                            "lynse_last_lsn 3.0",
+                            "lynse_primary_epoch 1.0",
+                            "lynse_role{role=\"standalone\"} 1.0");
         }
     }
 
@@ -82,8 +96,11 @@ class ShardNodeIT {
     void withAKeyOnlyTheHealthPathsAreOpen() {
         Map<String, Object> key = Map.of("lynse.http.api-key", "sesame");
         try (var withoutKey = RunningNode.start(directory.resolve("a"), key, null)) {
-            assertThat(List.of("/", "/healthz", "/readyz")).allSatisfy(open -> assertThat(withoutKey.get(open).status()).isEqualTo(200));
-            assertThat(List.of("/list_databases", "/metrics", "/nope")).allSatisfy(closed -> assertThat(withoutKey.get(closed).status()).isEqualTo(401));
+            assertThat(List.of("/", "/healthz", "/readyz"))
+                    .allSatisfy(open -> assertThat(withoutKey.get(open).status()).isEqualTo(200));
+            assertThat(List.of("/list_databases", "/metrics", "/nope"))
+                    .allSatisfy(
+                            closed -> assertThat(withoutKey.get(closed).status()).isEqualTo(401));
         }
         try (var withKey = RunningNode.start(directory.resolve("b"), key, "sesame")) {
             assertThat(withKey.get("/list_databases").status()).isEqualTo(200);
@@ -95,17 +112,51 @@ class ShardNodeIT {
     @Test
     void memberServesDirectReadsButRejectsDirectWrites() {
         try (var node = RunningNode.start(directory)) {
-            var view = new GroupView("c", new ShardGroupId("sg0"), new Epoch(9), 1, 1, new GroupView.Member("http://me", null), List.of(), "http://door:7637");
-            assertThat(node.context.getBean(MemberDriver.class).probe(view, "http://me", Deadline.after(Duration.ofSeconds(60))).rejection()).isEmpty();
-            var create = CreateDatabase.newBuilder().setDatabase("docs").build().toByteString().asReadOnlyByteBuffer();
-            node.context.getBean(MemberDriver.class)
-                    .write(new Fence(new ShardGroupId("sg0"), new Epoch(9)), EntryDecoder.parse(EntryType.CREATE_DATABASE_VALUE, 1, create), RequestMemory.unbounded(),
+            var view =
+                    new GroupView(
+                            "c",
+                            new ShardGroupId("sg0"),
+                            new Epoch(9),
+                            1,
+                            1,
+                            new GroupView.Member("http://me", null),
+                            List.of(),
+                            "http://door:7637");
+            assertThat(
+                            node.context
+                                    .getBean(MemberDriver.class)
+                                    .probe(
+                                            view,
+                                            "http://me",
+                                            Deadline.after(Duration.ofSeconds(60)))
+                                    .rejection())
+                    .isEmpty();
+            var create =
+                    CreateDatabase.newBuilder()
+                            .setDatabase("docs")
+                            .build()
+                            .toByteString()
+                            .asReadOnlyByteBuffer();
+            node.context
+                    .getBean(MemberDriver.class)
+                    .write(
+                            new Fence(new ShardGroupId("sg0"), new Epoch(9)),
+                            EntryDecoder.parse(EntryType.CREATE_DATABASE_VALUE, 1, create),
+                            RequestMemory.unbounded(),
                             Deadline.after(Duration.ofSeconds(60)))
                     .join();
 
-            assertThat(node.post("/database_exists", "{" + DB + "}").json().at("/params/exists").booleanValue()).isTrue();
+            assertThat(
+                            node.post("/database_exists", "{" + DB + "}")
+                                    .json()
+                                    .at("/params/exists")
+                                    .booleanValue())
+                    .isTrue();
             for (String path : List.of("/required_collection", "/create_database")) {
-                var rejected = node.post(path, "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
+                var rejected =
+                        node.post(
+                                path,
+                                "{\"database_name\":\"docs\",\"collection_name\":\"articles\",\"drop_if_exists\":true}");
                 assertThat(rejected.status()).as(path).isEqualTo(409);
                 assertThat(rejected.text()).contains("http://door:7637");
             }
@@ -113,8 +164,17 @@ class ShardNodeIT {
             var membership = node.context.getBean(NodeMembership.class);
             ReadContext defaultRead = ReadContext.defaults();
             membership.checkDirectRead(defaultRead);
-            assertThat(defaultRead.unconfirmed()).hasValueSatisfying(why -> assertThat(why).contains("only its local data of shard group sg0"));
-            assertThatThrownBy(() -> membership.checkDirectRead(new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY)))
+            assertThat(defaultRead.unconfirmed())
+                    .hasValueSatisfying(
+                            why ->
+                                    assertThat(why)
+                                            .contains("only its local data of shard group sg0"));
+            assertThatThrownBy(
+                            () ->
+                                    membership.checkDirectRead(
+                                            new ReadContext(
+                                                    ReadContext.Consistency.STRONG,
+                                                    ReadContext.From.PRIMARY)))
                     .hasMessageContaining("read through its coordinator at http://door:7637");
         }
     }
@@ -122,8 +182,14 @@ class ShardNodeIT {
     @Test
     void servesGrpcOnItsOwnPort() {
         try (var node = RunningNode.start(directory)) {
-            var channel = NettyChannelBuilder.forAddress("127.0.0.1", node.grpcPort()).usePlaintext().build();
-            var probe = ShardGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS).probe(ProbeRequest.getDefaultInstance());
+            var channel =
+                    NettyChannelBuilder.forAddress("127.0.0.1", node.grpcPort())
+                            .usePlaintext()
+                            .build();
+            var probe =
+                    ShardGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(20, TimeUnit.SECONDS)
+                            .probe(ProbeRequest.getDefaultInstance());
             assertThat(probe.getRole()).isEqualTo("standalone");
             assertThat(probe.getNodeId()).isNotEmpty();
             channel.shutdownNow();
@@ -143,7 +209,10 @@ class ShardNodeIT {
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/readyz").status()).isEqualTo(200);
             Throwable failed = catchThrowable(() -> RunningNode.start(directory));
-            assertThat(ShardStartupFailure.explain(failed)).contains(directory.toString()).contains("in use").doesNotContain("\n");
+            assertThat(ShardStartupFailure.explain(failed))
+                    .contains(directory.toString())
+                    .contains("in use")
+                    .doesNotContain("\n");
         }
     }
 
@@ -151,25 +220,45 @@ class ShardNodeIT {
     void reportsDataDirectoryThatIsAFile() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Throwable failed = catchThrowable(() -> RunningNode.start(file));
-        assertThat(ShardStartupFailure.explain(failed)).contains(file.toString()).doesNotContain("\n");
+        assertThat(ShardStartupFailure.explain(failed))
+                .contains(file.toString())
+                .doesNotContain("\n");
     }
 
     @Test
     void reportsHttpPortInUse() throws IOException {
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("server.port", occupied.getLocalPort()), null));
-            assertThat(ShardStartupFailure.explain(failed)).contains("port " + occupied.getLocalPort() + " (HTTP)").contains("--port");
+            Throwable failed =
+                    catchThrowable(
+                            () ->
+                                    RunningNode.start(
+                                            directory,
+                                            Map.of("server.port", occupied.getLocalPort()),
+                                            null));
+            assertThat(ShardStartupFailure.explain(failed))
+                    .contains("port " + occupied.getLocalPort() + " (HTTP)")
+                    .contains("--port");
         }
     }
 
     @Test
     void reportsGrpcPortInUseAndClosesTheEngine() throws IOException {
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Throwable failed = catchThrowable(() -> RunningNode.start(directory, Map.of("lynse.grpc.port", occupied.getLocalPort()), null));
-            assertThat(ShardStartupFailure.explain(failed)).contains("cannot listen on gRPC port " + occupied.getLocalPort()).contains("--port");
+            Throwable failed =
+                    catchThrowable(
+                            () ->
+                                    RunningNode.start(
+                                            directory,
+                                            Map.of("lynse.grpc.port", occupied.getLocalPort()),
+                                            null));
+            assertThat(ShardStartupFailure.explain(failed))
+                    .contains("cannot listen on gRPC port " + occupied.getLocalPort())
+                    .contains("--port");
         }
         try (var node = RunningNode.start(directory)) {
-            assertThat(node.get("/readyz").status()).as("the directory is free again").isEqualTo(200);
+            assertThat(node.get("/readyz").status())
+                    .as("the directory is free again")
+                    .isEqualTo(200);
         }
     }
 
@@ -180,18 +269,31 @@ class ShardNodeIT {
             addRows(node);
         }
         assertThat(file).exists();
-        Files.writeString(file, "nonsense that is long enough to hold a head and the fixed part of it");
-        assertThatThrownBy(() -> RunningNode.start(directory)).satisfies(failed -> assertThat(ShardStartupFailure.explain(failed)).contains(file.toString()));
+        Files.writeString(
+                file, "nonsense that is long enough to hold a head and the fixed part of it");
+        assertThatThrownBy(() -> RunningNode.start(directory))
+                .satisfies(
+                        failed ->
+                                assertThat(ShardStartupFailure.explain(failed))
+                                        .contains(file.toString()));
     }
 
     private static void addRows(RunningNode node) {
         assertThat(node.post("/create_database", "{" + DB + "}").status()).isEqualTo(200);
-        assertThat(node.post("/required_collection", COLLECTION + ",\"dim\":2}").status()).isEqualTo(200);
-        var added = node.post("/add", COLLECTION + ",\"ids\":[\"one\",2],\"vectors\":[[1,0],[0,2]],\"fields\":[{\"n\":1},{}]}");
+        assertThat(node.post("/required_collection", COLLECTION + ",\"dim\":2}").status())
+                .isEqualTo(200);
+        var added =
+                node.post(
+                        "/add",
+                        COLLECTION
+                                + ",\"ids\":[\"one\",2],\"vectors\":[[1,0],[0,2]],\"fields\":[{\"n\":1},{}]}");
         assertThat(added.json().at("/params/ids").toString()).isEqualTo("[\"one\",2]");
     }
 
     private static String search(RunningNode node) {
-        return node.post("/search", COLLECTION + ",\"vector\":[0,1]}").json().at("/params/items/ids").toString();
+        return node.post("/search", COLLECTION + ",\"vector\":[0,1]}")
+                .json()
+                .at("/params/items/ids")
+                .toString();
     }
 }

@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.log.RetentionLimits;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 
 class ShardSettingsTest {
 
@@ -20,7 +22,22 @@ class ShardSettingsTest {
     void hasDefaults() {
         ShardSettings settings = bind(Map.of("lynse.data-dir", "data"));
 
-        assertThat(settings).isEqualTo(new ShardSettings(Path.of("data"), false, null, null, true, true, null, null, null, null, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ZERO));
+        assertThat(settings)
+                .isEqualTo(
+                        new ShardSettings(
+                                Path.of("data"),
+                                false,
+                                null,
+                                null,
+                                true,
+                                true,
+                                null,
+                                null,
+                                null,
+                                null,
+                                Duration.ofSeconds(1),
+                                Duration.ofSeconds(30),
+                                Duration.ZERO));
         assertThat(settings.engine().kernels()).isTrue();
         assertThat(settings.engine().warmUp()).isTrue();
         assertThat(settings.engine().diskWatermarks()).isNull();
@@ -29,8 +46,19 @@ class ShardSettingsTest {
 
     @Test
     void passesSettingsToTheEngine() {
-        ShardSettings settings = bind(Map.of(
-                "lynse.data-dir", "data/a", "lynse.kernels", "false", "lynse.warm-up", "false", "lynse.disk-soft-free", "2GB", "lynse.disk-hard-free", "1GB"));
+        ShardSettings settings =
+                bind(
+                        Map.of(
+                                "lynse.data-dir",
+                                "data/a",
+                                "lynse.kernels",
+                                "false",
+                                "lynse.warm-up",
+                                "false",
+                                "lynse.disk-soft-free",
+                                "2GB",
+                                "lynse.disk-hard-free",
+                                "1GB"));
 
         assertThat(settings.engine().directory()).isEqualTo(Path.of("data/a"));
         assertThat(settings.engine().kernels()).isFalse();
@@ -40,54 +68,84 @@ class ShardSettingsTest {
 
     @Test
     void bindsLogRetention() {
-        ShardSettings settings = bind(Map.of("lynse.log-follower-bytes", "512MB", "lynse.log-pin-age", "2h"));
+        ShardSettings settings =
+                bind(Map.of("lynse.log-follower-bytes", "512MB", "lynse.log-pin-age", "2h"));
 
-        assertThat(settings.engine().retention()).isEqualTo(new RetentionLimits(512 << 20, Duration.ofHours(2)));
-        assertThatThrownBy(() -> bind(Map.of("lynse.log-follower-bytes", "-1MB"))).rootCause().hasMessageContaining("lynse.log-follower-bytes");
-        assertThatThrownBy(() -> bind(Map.of("lynse.log-pin-age", "0s"))).rootCause().hasMessageContaining("lynse.log-pin-age");
+        assertThat(settings.engine().retention())
+                .isEqualTo(new RetentionLimits(512 << 20, Duration.ofHours(2)));
+        assertThatThrownBy(() -> bind(Map.of("lynse.log-follower-bytes", "-1MB")))
+                .rootCause()
+                .hasMessageContaining("lynse.log-follower-bytes");
+        assertThatThrownBy(() -> bind(Map.of("lynse.log-pin-age", "0s")))
+                .rootCause()
+                .hasMessageContaining("lynse.log-pin-age");
     }
 
     @Test
     void bindsSnapshotRate() {
         assertThat(bind(Map.of()).catchUp()).isEqualTo(CatchUpSettings.DEFAULT);
-        assertThat(bind(Map.of("lynse.catch-up-mb-per-sec", "3")).catchUp().bytesPerSecond()).isEqualTo(3_000_000);
-        assertThatThrownBy(() -> bind(Map.of("lynse.catch-up-mb-per-sec", "0"))).rootCause().hasMessageContaining("lynse.catch-up-mb-per-sec");
+        assertThat(bind(Map.of("lynse.catch-up-mb-per-sec", "3")).catchUp().bytesPerSecond())
+                .isEqualTo(3_000_000);
+        assertThatThrownBy(() -> bind(Map.of("lynse.catch-up-mb-per-sec", "0")))
+                .rootCause()
+                .hasMessageContaining("lynse.catch-up-mb-per-sec");
     }
 
     @Test
     void bindsScrubRate() {
-        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "3")).engine().scrubBytesPerSecond()).isEqualTo(3_000_000);
-        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "0")).engine().scrubBytesPerSecond()).isZero();
-        assertThatThrownBy(() -> bind(Map.of("lynse.scrub-mb-per-sec", "-1"))).rootCause().hasMessageContaining("lynse.scrub-mb-per-sec");
+        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "3")).engine().scrubBytesPerSecond())
+                .isEqualTo(3_000_000);
+        assertThat(bind(Map.of("lynse.scrub-mb-per-sec", "0")).engine().scrubBytesPerSecond())
+                .isZero();
+        assertThatThrownBy(() -> bind(Map.of("lynse.scrub-mb-per-sec", "-1")))
+                .rootCause()
+                .hasMessageContaining("lynse.scrub-mb-per-sec");
     }
 
     @Test
     void bindsReplicationTimeout() {
         assertThat(bind(Map.of()).replication()).isEqualTo(MemberDriver.SETTINGS);
-        assertThat(bind(Map.of("lynse.replication-timeout", "3s")).replication().replicationTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "499ms"))).rootCause().hasMessageContaining("lynse.replication-timeout");
-        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "11s"))).rootCause().hasMessageContaining("lynse.replication-timeout");
+        assertThat(
+                        bind(Map.of("lynse.replication-timeout", "3s"))
+                                .replication()
+                                .replicationTimeout())
+                .isEqualTo(Duration.ofSeconds(3));
+        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "499ms")))
+                .rootCause()
+                .hasMessageContaining("lynse.replication-timeout");
+        assertThatThrownBy(() -> bind(Map.of("lynse.replication-timeout", "11s")))
+                .rootCause()
+                .hasMessageContaining("lynse.replication-timeout");
     }
 
     @Test
     void bindsChecksumInterval() {
-        assertThat(bind(Map.of("lynse.checksum-interval", "5m")).checksumInterval()).isEqualTo(Duration.ofMinutes(5));
-        assertThatThrownBy(() -> bind(Map.of("lynse.checksum-interval", "0s"))).rootCause().hasMessageContaining("lynse.checksum-interval");
+        assertThat(bind(Map.of("lynse.checksum-interval", "5m")).checksumInterval())
+                .isEqualTo(Duration.ofMinutes(5));
+        assertThatThrownBy(() -> bind(Map.of("lynse.checksum-interval", "0s")))
+                .rootCause()
+                .hasMessageContaining("lynse.checksum-interval");
     }
 
     @Test
     void bindsStopWait() {
-        assertThat(bind(Map.of("lynse.stop-wait", "30s")).stopWait()).isEqualTo(Duration.ofSeconds(30));
-        assertThatThrownBy(() -> bind(Map.of("lynse.stop-wait", "-1s"))).rootCause().hasMessageContaining("lynse.stop-wait");
+        assertThat(bind(Map.of("lynse.stop-wait", "30s")).stopWait())
+                .isEqualTo(Duration.ofSeconds(30));
+        assertThatThrownBy(() -> bind(Map.of("lynse.stop-wait", "-1s")))
+                .rootCause()
+                .hasMessageContaining("lynse.stop-wait");
     }
 
     @Test
     void rejectsOneWatermarkWithoutTheOther() {
-        assertThatThrownBy(() -> bind(Map.of("lynse.disk-soft-free", "2GB"))).isInstanceOf(BindException.class)
-                .rootCause().hasMessageContaining("must be set together");
+        assertThatThrownBy(() -> bind(Map.of("lynse.disk-soft-free", "2GB")))
+                .isInstanceOf(BindException.class)
+                .rootCause()
+                .hasMessageContaining("must be set together");
     }
 
     private static ShardSettings bind(Map<String, String> properties) {
-        return new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("lynse", ShardSettings.class);
+        return new Binder(new MapConfigurationPropertySource(properties))
+                .bindOrCreate("lynse", ShardSettings.class);
     }
 }

@@ -6,6 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -24,15 +33,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs a node as a separate process with a heap smaller than the requests it receives. This is a scaled-down version of a 512 MB request to a 512 MB heap. Every request must succeed or be rejected with 413 or 429, and the node must keep running. */
+/**
+ * Runs a node as a separate process with a heap smaller than the requests it receives. This is a
+ * scaled-down version of a 512 MB request to a 512 MB heap. Every request must succeed or be
+ * rejected with 413 or 429, and the node must keep running.
+ */
 class SmallHeapIT {
 
     private static final int DIMENSION = 1024;
@@ -40,11 +46,11 @@ class SmallHeapIT {
     private static final byte[] VECTORS = vectors();
 
     private static int port;
+
     @SuppressWarnings("NullAway.Init")
     private static LynseProcess node;
 
-    @TempDir
-    static Path directory;
+    @TempDir static Path directory;
 
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -61,10 +67,18 @@ class SmallHeapIT {
 
     @AfterEach
     void assertMemoryReleasedAndNoErrors() throws Exception {
-        await().atMost(Duration.ofMinutes(2)).until(() -> text(get("/metrics")),
-                metrics -> metrics.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0") && metrics.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
+        await().atMost(Duration.ofMinutes(2))
+                .until(
+                        () -> text(get("/metrics")),
+                        metrics ->
+                                metrics.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0")
+                                        && metrics.contains(
+                                                "lynse_request_memory_bytes{kind=\"off_heap\"}"
+                                                        + " 0.0"));
         assertThat(node.isAlive()).isTrue();
-        assertThat(node.output()).doesNotContain("OutOfMemoryError").doesNotContain("\"level\":\"ERROR\"");
+        assertThat(node.output())
+                .doesNotContain("OutOfMemoryError")
+                .doesNotContain("\"level\":\"ERROR\"");
         client.close();
     }
 
@@ -74,7 +88,8 @@ class SmallHeapIT {
         assertStatus(bulk("large"), 200);
         node.kill();
         launch();
-        assertThat(text(json("/collection_shape", bodyPrefix("large") + "}"))).contains("[" + ROWS + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("large") + "}")))
+                .contains("[" + ROWS + "," + DIMENSION + "]");
     }
 
     @Test
@@ -90,7 +105,8 @@ class SmallHeapIT {
             }
         }
         assertThat(done).isPositive();
-        assertThat(text(json("/collection_shape", bodyPrefix("many") + "}"))).contains("[" + done * ROWS + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("many") + "}")))
+                .contains("[" + done * ROWS + "," + DIMENSION + "]");
     }
 
     @Test
@@ -101,13 +117,21 @@ class SmallHeapIT {
         int rows = 8_000; // 41 MB of text, 33 MB of vectors
         for (int i = 1; i < rows; i++) body.append(',').append(i);
         body.append("],\"fields\":[");
-        for (int i = 0; i < rows; i++) body.append(i == 0 ? "" : ",").append("{\"text\":\"").append("x".repeat(1000)).append("\"}");
+        for (int i = 0; i < rows; i++) {
+            body.append(i == 0 ? "" : ",")
+                    .append("{\"text\":\"")
+                    .append("x".repeat(1000))
+                    .append("\"}");
+        }
         body.append("],\"vectors\":[").append(row);
         for (int i = 1; i < rows; i++) body.append(',').append(row);
         assertStatus(json("/add", body.append("]}").toString()), 200);
     }
 
-    /** The fields of memtable rows are on the heap, so a batch with this much field data must be applied in parts. */
+    /**
+     * The fields of memtable rows are on the heap, so a batch with this much field data must be
+     * applied in parts.
+     */
     @Test
     void acceptsFieldsThatWouldFillTheHeap() throws Exception {
         createCollection("fields");
@@ -116,39 +140,67 @@ class SmallHeapIT {
         var body = new StringBuilder(bodyPrefix("fields")).append(",\"ids\":[0");
         for (int i = 1; i < rows; i++) body.append(',').append(i);
         body.append("],\"fields\":[");
-        for (int i = 0; i < rows; i++) body.append(i == 0 ? "" : ",").append("{\"text\":\"").append("x".repeat(4_000)).append("\"}");
+        for (int i = 0; i < rows; i++) {
+            body.append(i == 0 ? "" : ",")
+                    .append("{\"text\":\"")
+                    .append("x".repeat(4_000))
+                    .append("\"}");
+        }
         body.append("],\"vectors\":[").append(vector);
         for (int i = 1; i < rows; i++) body.append(',').append(vector);
         assertStatus(json("/add", body.append("]}").toString()), 200);
-        assertThat(text(json("/collection_shape", bodyPrefix("fields") + "}"))).contains("[" + rows + "," + DIMENSION + "]");
+        assertThat(text(json("/collection_shape", bodyPrefix("fields") + "}")))
+                .contains("[" + rows + "," + DIMENSION + "]");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "/delete ,\"ids\":[%s7]}", "/delete ,\"ids\":[1],\"other\":[%s7]}", "/search ,\"vector\":[%s7]}", "/add ,\"ids\":[%s7],\"vectors\":[[1]]}",
-        "/batch_search ,\"vectors\":[[%s7]]}", "/query ,\"filter_ids\":[%s7]}"})
+    @ValueSource(
+            strings = {
+                "/delete ,\"ids\":[%s7]}",
+                "/delete ,\"ids\":[1],\"other\":[%s7]}",
+                "/search ,\"vector\":[%s7]}",
+                "/add ,\"ids\":[%s7],\"vectors\":[[1]]}",
+                "/batch_search ,\"vectors\":[[%s7]]}",
+                "/query ,\"filter_ids\":[%s7]}"
+            })
     void rejectsNumberArraysThatWouldFillTheHeap(String request) throws Exception {
         createCollection("c");
         String[] parts = request.split(" ", 2);
-        HttpResponse<InputStream> response = json(parts[0], bodyPrefix("c") + parts[1].formatted("7,".repeat(20_000_000)));
+        HttpResponse<InputStream> response =
+                json(parts[0], bodyPrefix("c") + parts[1].formatted("7,".repeat(20_000_000)));
         assertThat(response.statusCode()).as(text(response)).isEqualTo(413);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/delete ,\"ids\":[\"%s\"]}", "/add ,\"ids\":[\"%s\"]}", "/add ,\"fields\":[{\"a\":\"%s\"}]}", "/updata_description ,\"description\":\"%s\"}"})
+    @ValueSource(
+            strings = {
+                "/delete ,\"ids\":[\"%s\"]}",
+                "/add ,\"ids\":[\"%s\"]}",
+                "/add ,\"fields\":[{\"a\":\"%s\"}]}",
+                "/updata_description ,\"description\":\"%s\"}"
+            })
     void rejectsStringThatWouldFillTheHeap(String request) throws Exception {
         createCollection("c");
         String[] parts = request.split(" ", 2);
-        HttpResponse<InputStream> response = json(parts[0], bodyPrefix("c") + parts[1].formatted("x".repeat(40_000_000)));
+        HttpResponse<InputStream> response =
+                json(parts[0], bodyPrefix("c") + parts[1].formatted("x".repeat(40_000_000)));
         assertThat(response.statusCode()).as(parts[0] + text(response)).isIn(413, 404);
     }
 
     @Test
     void runsLargeBatchInBlocksAndRejectsTooManyHits() throws Exception {
         createCollection("queries");
-        assertStatus(post("/bulk_add_binary?" + query("queries", 2_000), BodyPublishers.ofByteArray(VECTORS, 0, 2_000 * DIMENSION * Float.BYTES)), 200);
-        BodyPublisher queries = BodyPublishers.ofByteArray(VECTORS, 0, 10_000 * DIMENSION * Float.BYTES);
-        String path = "/batch_search_binary?database_name=d&collection_name=queries&dim=" + DIMENSION + "&n_queries=10000&k=";
+        assertStatus(
+                post(
+                        "/bulk_add_binary?" + query("queries", 2_000),
+                        BodyPublishers.ofByteArray(VECTORS, 0, 2_000 * DIMENSION * Float.BYTES)),
+                200);
+        BodyPublisher queries =
+                BodyPublishers.ofByteArray(VECTORS, 0, 10_000 * DIMENSION * Float.BYTES);
+        String path =
+                "/batch_search_binary?database_name=d&collection_name=queries&dim="
+                        + DIMENSION
+                        + "&n_queries=10000&k=";
         assertStatus(post(path + 10, queries), 200);
         assertThat(post(path + 2000, queries).statusCode()).isEqualTo(413);
     }
@@ -156,15 +208,34 @@ class SmallHeapIT {
     @Test
     void rejectsGraphLargerThanHeapAndBuildsSmallerOne() throws Exception {
         createCollection("graph");
-        assertStatus(post("/bulk_add_binary?" + query("graph", 6_000), BodyPublishers.ofByteArray(VECTORS, 0, 6_000 * DIMENSION * Float.BYTES)), 200);
-        HttpResponse<InputStream> rejected = json("/build_index", bodyPrefix("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
-        assertThat(text(rejected)).contains("index not built; searches remain exact: a graph of 6000 rows needs about", "-Xmx");
+        assertStatus(
+                post(
+                        "/bulk_add_binary?" + query("graph", 6_000),
+                        BodyPublishers.ofByteArray(VECTORS, 0, 6_000 * DIMENSION * Float.BYTES)),
+                200);
+        HttpResponse<InputStream> rejected =
+                json(
+                        "/build_index",
+                        bodyPrefix("graph")
+                                + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
+        assertThat(text(rejected))
+                .contains(
+                        "index not built; searches remain exact: a graph of 6000 rows needs about",
+                        "-Xmx");
         assertThat(rejected.statusCode()).isEqualTo(409);
         String labels = "collection=\"graph\",database=\"d\"";
         String problem = "lynse_index_problem{cause=\"heap\"," + labels + "} 1.0";
-        assertThat(text(get("/metrics"))).contains("lynse_index_state{" + labels + ",state=\"failed\"} 1.0", problem);
-        assertStatus(json("/build_index", bodyPrefix("graph") + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":8}}"), 200);
-        assertThat(text(get("/metrics"))).contains("lynse_index_state{" + labels + ",state=\"ready\"} 1.0").doesNotContain(problem);
+        assertThat(text(get("/metrics")))
+                .contains("lynse_index_state{" + labels + ",state=\"failed\"} 1.0", problem);
+        assertStatus(
+                json(
+                        "/build_index",
+                        bodyPrefix("graph")
+                                + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":8,\"ef_construction\":8}}"),
+                200);
+        assertThat(text(get("/metrics")))
+                .contains("lynse_index_state{" + labels + ",state=\"ready\"} 1.0")
+                .doesNotContain(problem);
     }
 
     @Test
@@ -174,21 +245,32 @@ class SmallHeapIT {
         HttpResponse<InputStream> response = json("/query_vectors", bodyPrefix("read") + "}");
         assertThat(response.statusCode()).isEqualTo(200);
         try (InputStream body = response.body()) {
-            assertThat(body.transferTo(java.io.OutputStream.nullOutputStream())).isGreaterThan((long) ROWS * DIMENSION * 3);
+            assertThat(body.transferTo(java.io.OutputStream.nullOutputStream()))
+                    .isGreaterThan((long) ROWS * DIMENSION * 3);
         }
     }
 
     private void createCollection(String name) throws Exception {
         assertStatus(json("/create_database", "{\"database_name\":\"d\"}"), 200);
-        assertStatus(json("/required_collection", bodyPrefix(name) + ",\"dim\":" + DIMENSION + ",\"drop_if_exists\":true}"), 200);
+        assertStatus(
+                json(
+                        "/required_collection",
+                        bodyPrefix(name) + ",\"dim\":" + DIMENSION + ",\"drop_if_exists\":true}"),
+                200);
     }
 
     private HttpResponse<InputStream> bulk(String collection) throws Exception {
-        return post("/bulk_add_binary?" + query(collection, ROWS), BodyPublishers.ofByteArray(VECTORS));
+        return post(
+                "/bulk_add_binary?" + query(collection, ROWS), BodyPublishers.ofByteArray(VECTORS));
     }
 
     private static String query(String collection, int rows) {
-        return "database_name=d&collection_name=" + collection + "&dim=" + DIMENSION + "&n_vectors=" + rows;
+        return "database_name=d&collection_name="
+                + collection
+                + "&dim="
+                + DIMENSION
+                + "&n_vectors="
+                + rows;
     }
 
     private static String bodyPrefix(String collection) {
@@ -196,11 +278,18 @@ class SmallHeapIT {
     }
 
     private HttpResponse<InputStream> json(String path, String body) throws Exception {
-        return client.send(request(path).header("content-type", "application/json").POST(BodyPublishers.ofString(body)).build(), BodyHandlers.ofInputStream());
+        return client.send(
+                request(path)
+                        .header("content-type", "application/json")
+                        .POST(BodyPublishers.ofString(body))
+                        .build(),
+                BodyHandlers.ofInputStream());
     }
 
     private HttpResponse<InputStream> post(String path, BodyPublisher body) throws Exception {
-        return client.send(request(path).header("content-type", "application/octet-stream").POST(body).build(), BodyHandlers.ofInputStream());
+        return client.send(
+                request(path).header("content-type", "application/octet-stream").POST(body).build(),
+                BodyHandlers.ofInputStream());
     }
 
     private HttpResponse<InputStream> get(String path) throws Exception {
@@ -208,12 +297,18 @@ class SmallHeapIT {
     }
 
     private static HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).timeout(Duration.ofMinutes(5));
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(Duration.ofMinutes(5));
     }
 
-    private static void assertStatus(HttpResponse<InputStream> response, int status) throws IOException {
+    private static void assertStatus(HttpResponse<InputStream> response, int status)
+            throws IOException {
         try (InputStream body = response.body()) {
-            if (response.statusCode() != status) assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8)).as("status %d", response.statusCode()).isEmpty();
+            if (response.statusCode() != status) {
+                assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8))
+                        .as("status %d", response.statusCode())
+                        .isEmpty();
+            }
             body.transferTo(java.io.OutputStream.nullOutputStream());
         }
         assertThat(response.statusCode()).isEqualTo(status);
@@ -226,16 +321,33 @@ class SmallHeapIT {
     }
 
     private static void launch() throws Exception {
-        node = LynseProcess.startJvm("node", directory, List.of(
-                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "--add-modules", "jdk.incubator.vector",
-                        "-Xmx96m", "-XX:-G1UseAdaptiveIHOP", "-XX:+ExitOnOutOfMemoryError", "-Dlynse.warm-up=false", "-Dlynse.http.request-memory=450MB",
-                        "-cp", System.getProperty("java.class.path"), ShardMain.class.getName(),
-                        "--port", Integer.toString(port), "--data-dir", directory.resolve("data").toString()));
+        node =
+                LynseProcess.startJvm(
+                        "node",
+                        directory,
+                        List.of(
+                                "--enable-native-access=ALL-UNNAMED",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "--add-modules",
+                                "jdk.incubator.vector",
+                                "-Xmx96m",
+                                "-XX:-G1UseAdaptiveIHOP",
+                                "-XX:+ExitOnOutOfMemoryError",
+                                "-Dlynse.warm-up=false",
+                                "-Dlynse.http.request-memory=450MB",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                ShardMain.class.getName(),
+                                "--port",
+                                Integer.toString(port),
+                                "--data-dir",
+                                directory.resolve("data").toString()));
         node.awaitReady(Api.at(port)); // the log to replay may be larger than the heap
     }
 
     private static byte[] vectors() {
-        ByteBuffer all = ByteBuffer.allocate(ROWS * DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer all =
+                ByteBuffer.allocate(ROWS * DIMENSION * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (int i = 0; all.hasRemaining(); i++) all.putFloat((i * 31 % 1000) / 1000f);
         return all.array();
     }

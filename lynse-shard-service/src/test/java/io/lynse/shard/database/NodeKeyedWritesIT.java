@@ -23,6 +23,14 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.shard.membership.NodeMembership;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,12 +39,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests writes with an idempotency key on a single node, including across restarts. */
 class NodeKeyedWritesIT {
@@ -45,8 +47,7 @@ class NodeKeyedWritesIT {
     private static final IdempotencyKey KEY = new IdempotencyKey("the first");
     private static final CollectionLimits THREE_ROWS_MAX = new CollectionLimits(3, 0);
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private Engine engine;
     private Backend backend;
@@ -55,7 +56,9 @@ class NodeKeyedWritesIT {
     void create() throws IOException {
         open(CollectionLimits.NONE);
         backend.catalog().createDatabase("docs", false, deadline());
-        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, deadline());
+        backend.catalog()
+                .openCollection(
+                        NAME, new CollectionSpec(0, ElementType.FLOAT32, null), false, deadline());
     }
 
     @AfterEach
@@ -82,7 +85,9 @@ class NodeKeyedWritesIT {
                 var key = new IdempotencyKey("round " + round);
                 Ids expected = Ids.range(3L * round, 3);
                 Callable<Ids> client = () -> write(null, 3, key);
-                for (Future<Ids> result : clients.invokeAll(Collections.nCopies(8, client))) assertThat(result.resultNow()).isEqualTo(expected);
+                for (Future<Ids> result : clients.invokeAll(Collections.nCopies(8, client))) {
+                    assertThat(result.resultNow()).isEqualTo(expected);
+                }
             }
         }
         assertThat(rows()).isEqualTo(60);
@@ -94,7 +99,9 @@ class NodeKeyedWritesIT {
         for (int i = 0; i < 2; i++) {
             assertError(new LynseError.KeyReused(), () -> write(Ids.of(1, 3), 2, KEY));
             assertError(new LynseError.KeyReused(), () -> write(null, 2, KEY));
-            assertError(new LynseError.KeyReused(), () -> backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline()));
+            assertError(
+                    new LynseError.KeyReused(),
+                    () -> backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline()));
             reopen(CollectionLimits.NONE);
         }
         assertThat(rows()).isEqualTo(2);
@@ -107,11 +114,29 @@ class NodeKeyedWritesIT {
         backend.writes().setDeleted(NAME, Ids.of(1), true, null, deadline());
         backend.maintenance().compact(NAME, deadline());
         assertRejected("external id 1 already exists", () -> write(Ids.of(1), 1, KEY));
-        var broken = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {Float.NaN, 1}), Ids.of(5), FieldBlock.NONE);
-        var longer = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 2, 3}), Ids.of(5), FieldBlock.NONE);
+        var broken =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[] {Float.NaN, 1}),
+                        Ids.of(5),
+                        FieldBlock.NONE);
+        var longer =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[] {1, 2, 3}),
+                        Ids.of(5),
+                        FieldBlock.NONE);
         var other = new IdempotencyKey("other");
-        assertRejected("not finite", () -> backend.writes().write(NAME, broken, other, RequestMemory.unbounded(), deadline()));
-        assertRejected("Dimension mismatch: expected 2, got 3", () -> backend.writes().write(NAME, longer, other, RequestMemory.unbounded(), deadline()));
+        assertRejected(
+                "not finite",
+                () ->
+                        backend.writes()
+                                .write(NAME, broken, other, RequestMemory.unbounded(), deadline()));
+        assertRejected(
+                "Dimension mismatch: expected 2, got 3",
+                () ->
+                        backend.writes()
+                                .write(NAME, longer, other, RequestMemory.unbounded(), deadline()));
         assertRejected("duplicate external id 5", () -> write(Ids.of(5, 5), 2, other));
         assertThat(write(Ids.of(5), 1, other)).isEqualTo(Ids.of(5));
     }
@@ -121,14 +146,17 @@ class NodeKeyedWritesIT {
         reopen(THREE_ROWS_MAX);
         assertThat(write(null, 3, KEY)).isEqualTo(Ids.range(0, 3));
         assertThat(write(null, 3, KEY)).isEqualTo(Ids.range(0, 3));
-        assertRejected("collection vector count", () -> write(null, 1, new IdempotencyKey("one more")));
+        assertRejected(
+                "collection vector count", () -> write(null, 1, new IdempotencyKey("one more")));
         assertError(new LynseError.KeyReused(), () -> write(null, 2, KEY));
     }
 
     @Test
     void recreatedCollectionDoesNotInheritKeys() {
         write(Ids.of(1), 1, KEY);
-        backend.catalog().openCollection(NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, deadline());
+        backend.catalog()
+                .openCollection(
+                        NAME, new CollectionSpec(0, ElementType.FLOAT32, null), true, deadline());
         assertThat(write(Ids.of(2), 1, KEY)).isEqualTo(Ids.of(2));
         assertThat(rows()).isEqualTo(1);
     }
@@ -139,7 +167,18 @@ class NodeKeyedWritesIT {
         backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline());
         backend.writes().setDeleted(NAME, Ids.of(1), false, null, deadline());
         backend.writes().setDeleted(NAME, Ids.of(1), true, KEY, deadline());
-        assertThat(backend.reads().read(NAME, new RowSelection.Deleted(), false, false, RequestMemory.unbounded(), ReadContext.defaults(), deadline()).size()).isZero();
+        assertThat(
+                        backend.reads()
+                                .read(
+                                        NAME,
+                                        new RowSelection.Deleted(),
+                                        false,
+                                        false,
+                                        RequestMemory.unbounded(),
+                                        ReadContext.defaults(),
+                                        deadline())
+                                .size())
+                .isZero();
     }
 
     private void reopen(CollectionLimits limits) throws IOException {
@@ -149,13 +188,26 @@ class NodeKeyedWritesIT {
 
     private void open(CollectionLimits limits) throws IOException {
         engine = Engine.open(EngineSettings.of(directory));
-        var membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-        backend = EngineBackend.create(engine, membership, new HybridClock(System::currentTimeMillis), limits);
+        var membership =
+                NodeMembership.open(
+                        engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
+        backend =
+                EngineBackend.create(
+                        engine, membership, new HybridClock(System::currentTimeMillis), limits);
     }
 
     private Ids write(@Nullable Ids ids, int count, @Nullable IdempotencyKey key) {
-        float[][] vectors = IntStream.range(0, count).mapToObj(row -> new float[] {row, 1}).toArray(float[][]::new);
-        return backend.writes().write(NAME, new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE), key, RequestMemory.unbounded(), deadline());
+        float[][] vectors =
+                IntStream.range(0, count)
+                        .mapToObj(row -> new float[] {row, 1})
+                        .toArray(float[][]::new);
+        return backend.writes()
+                .write(
+                        NAME,
+                        new RowBatch(WriteKind.ADD, Vectors.of(vectors), ids, FieldBlock.NONE),
+                        key,
+                        RequestMemory.unbounded(),
+                        deadline());
     }
 
     private long rows() {
@@ -167,11 +219,19 @@ class NodeKeyedWritesIT {
     }
 
     private static void assertRejected(String reason, ThrowingCallable call) {
-        assertThatThrownBy(call).hasMessageContaining(reason).isInstanceOfSatisfying(LynseException.class, thrown ->
-                assertThat(thrown.error()).isInstanceOf(LynseError.InvalidArgument.class));
+        assertThatThrownBy(call)
+                .hasMessageContaining(reason)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown ->
+                                assertThat(thrown.error())
+                                        .isInstanceOf(LynseError.InvalidArgument.class));
     }
 
     private static void assertError(LynseError error, ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isEqualTo(error));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown -> assertThat(thrown.error()).isEqualTo(error));
     }
 }

@@ -22,24 +22,28 @@ import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.ReplicationGrpc;
 import io.lynse.wire.v1.ShardGrpc;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests every method of a node that has the key "sesame" and also accepts "next". The methods come from the service descriptors, so new ones are covered automatically. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Tests every method of a node that has the key "sesame" and also accepts "next". The methods come
+ * from the service descriptors, so new ones are covered automatically.
+ */
 class ApiKeyInterceptorIT {
 
     private static final ApiKeys KEYS = new ApiKeys("sesame", List.of("next"));
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @ParameterizedTest
     @NullSource
@@ -48,15 +52,28 @@ class ApiKeyInterceptorIT {
         try (var shard = RunningShard.open(directory, KEYS, wrong)) {
             assertThat(methods()).hasSize(11 + 7 + 5 + 4 + 1);
             for (MethodDescriptor<?, ?> method : methods()) {
-                var rejected = catchThrowableOfType(StatusRuntimeException.class, () -> call(shard, method));
-                assertThat(rejected.getStatus().getCode()).as(method.getFullMethodName()).isEqualTo(Status.Code.UNAUTHENTICATED);
-                assertThat(GrpcErrors.fromGrpc(rejected)).contains(new LynseError.Unauthorized("Unauthorized"));
+                var rejected =
+                        catchThrowableOfType(
+                                StatusRuntimeException.class, () -> call(shard, method));
+                assertThat(rejected.getStatus().getCode())
+                        .as(method.getFullMethodName())
+                        .isEqualTo(Status.Code.UNAUTHENTICATED);
+                assertThat(GrpcErrors.fromGrpc(rejected))
+                        .contains(new LynseError.Unauthorized("Unauthorized"));
             }
             var reflection = new RunningShard.Collector<ServerReflectionResponse>();
-            ServerReflectionGrpc.newStub(shard.authenticatedChannel()).serverReflectionInfo(reflection).onCompleted();
-            assertThat(catchThrowableOfType(StatusRuntimeException.class, reflection::all).getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+            ServerReflectionGrpc.newStub(shard.authenticatedChannel())
+                    .serverReflectionInfo(reflection)
+                    .onCompleted();
+            assertThat(
+                            catchThrowableOfType(StatusRuntimeException.class, reflection::all)
+                                    .getStatus()
+                                    .getCode())
+                    .isEqualTo(Status.Code.UNAUTHENTICATED);
 
-            var health = HealthGrpc.newBlockingStub(shard.authenticatedChannel()).check(HealthCheckRequest.getDefaultInstance());
+            var health =
+                    HealthGrpc.newBlockingStub(shard.authenticatedChannel())
+                            .check(HealthCheckRequest.getDefaultInstance());
             assertThat(health.getStatus()).as("health stays open").isEqualTo(ServingStatus.SERVING);
         }
     }
@@ -69,29 +86,49 @@ class ApiKeyInterceptorIT {
                 try {
                     call(shard, method);
                 } catch (StatusRuntimeException rejected) {
-                    // Empty requests pass authentication and fail validation. This node also stores no metadata and holds no snapshot lease.
-                    assertThat(rejected.getStatus().getCode()).as(method.getFullMethodName()).isIn(Status.Code.INVALID_ARGUMENT, Status.Code.UNAVAILABLE, Status.Code.NOT_FOUND);
+                    // Empty requests pass authentication and fail validation. This node also stores
+                    // no metadata and holds no snapshot lease.
+                    assertThat(rejected.getStatus().getCode())
+                            .as(method.getFullMethodName())
+                            .isIn(
+                                    Status.Code.INVALID_ARGUMENT,
+                                    Status.Code.UNAVAILABLE,
+                                    Status.Code.NOT_FOUND);
                 }
             }
             var reflection = new RunningShard.Collector<ServerReflectionResponse>();
-            var request = ServerReflectionGrpc.newStub(shard.authenticatedChannel()).withDeadlineAfter(20, TimeUnit.SECONDS).serverReflectionInfo(reflection);
+            var request =
+                    ServerReflectionGrpc.newStub(shard.authenticatedChannel())
+                            .withDeadlineAfter(20, TimeUnit.SECONDS)
+                            .serverReflectionInfo(reflection);
             request.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
             request.onCompleted();
-            assertThat(reflection.all().getFirst().getListServicesResponse().getServiceList()).extracting("name").contains("lynse.v1.Shard");
+            assertThat(reflection.all().getFirst().getListServicesResponse().getServiceList())
+                    .extracting("name")
+                    .contains("lynse.v1.Shard");
         }
     }
 
     private static List<MethodDescriptor<?, ?>> methods() {
-        return Stream.of(ShardGrpc.getServiceDescriptor(), MetadataOwnerGrpc.getServiceDescriptor(), RaftExchangeGrpc.getServiceDescriptor(),
-                        CheckpointFilesGrpc.getServiceDescriptor(), ReplicationGrpc.getServiceDescriptor())
-                .<MethodDescriptor<?, ?>>flatMap(service -> service.getMethods().stream()).toList();
+        return Stream.of(
+                        ShardGrpc.getServiceDescriptor(),
+                        MetadataOwnerGrpc.getServiceDescriptor(),
+                        RaftExchangeGrpc.getServiceDescriptor(),
+                        CheckpointFilesGrpc.getServiceDescriptor(),
+                        ReplicationGrpc.getServiceDescriptor())
+                .<MethodDescriptor<?, ?>>flatMap(service -> service.getMethods().stream())
+                .toList();
     }
 
     /** Sends one empty message, for any method type. */
     private static <Q, R> void call(RunningShard shard, MethodDescriptor<Q, R> method) {
         var reply = new RunningShard.Collector<R>();
         Q empty = method.parseRequest(new java.io.ByteArrayInputStream(new byte[0]));
-        var call = shard.authenticatedChannel().newCall(method, CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));
+        var call =
+                shard.authenticatedChannel()
+                        .newCall(
+                                method,
+                                CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS));
         var request = ClientCalls.asyncBidiStreamingCall(call, reply);
         request.onNext(empty);
         request.onCompleted();

@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lynse.memory.RequestMemory;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.Chunk;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 class ChunkedReplyTest {
 
@@ -49,7 +52,9 @@ class ChunkedReplyTest {
 
         @Override
         public void onNext(Chunk chunk) {
-            if (window.getAndDecrement() <= 0) throw new AssertionError("sent to a caller that was not ready");
+            if (window.getAndDecrement() <= 0) {
+                throw new AssertionError("sent to a caller that was not ready");
+            }
             sent.add(chunk);
         }
 
@@ -92,21 +97,28 @@ class ChunkedReplyTest {
     }
 
     // 2.5 MiB: three chunks.
-    private static final Chunk RESPONSE = Chunk.newBuilder().setData(ByteString.copyFrom(new byte[5 << 19])).build();
+    private static final Chunk RESPONSE =
+            Chunk.newBuilder().setData(ByteString.copyFrom(new byte[5 << 19])).build();
 
     @Test
     void respectsFlowControl() throws Exception {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
+            new ChunkedReply(caller)
+                    .send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
             caller.grantWindow(1);
             await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             assertThat(caller.completed).isFalse();
             caller.grantWindow(2);
             await().atMost(TIMEOUT).until(() -> caller.completed);
         }
-        assertThat(caller.sent).allSatisfy(chunk -> assertThat(chunk.getData().size()).isLessThanOrEqualTo(1 << 20));
-        ByteString joined = caller.sent.stream().map(Chunk::getData).reduce(ByteString.EMPTY, ByteString::concat);
+        assertThat(caller.sent)
+                .allSatisfy(
+                        chunk -> assertThat(chunk.getData().size()).isLessThanOrEqualTo(1 << 20));
+        ByteString joined =
+                caller.sent.stream()
+                        .map(Chunk::getData)
+                        .reduce(ByteString.EMPTY, ByteString::concat);
         assertThat(Chunk.parseFrom(joined)).isEqualTo(RESPONSE);
     }
 
@@ -114,9 +126,17 @@ class ChunkedReplyTest {
     @Test
     void reportsFatalErrorToCaller() {
         var caller = new Caller();
-        assertThatThrownBy(() -> new ChunkedReply(caller).send(Runnable::run, RequestMemory.unbounded(), () -> {
-            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
-        })).isInstanceOf(OutOfMemoryError.class);
+        assertThatThrownBy(
+                        () ->
+                                new ChunkedReply(caller)
+                                        .send(
+                                                Runnable::run,
+                                                RequestMemory.unbounded(),
+                                                () -> {
+                                                    throw new OutOfMemoryError(
+                                                            "Cannot reserve direct buffer memory");
+                                                }))
+                .isInstanceOf(OutOfMemoryError.class);
         assertThat(caller.failure).isNotNull();
     }
 
@@ -124,7 +144,8 @@ class ChunkedReplyTest {
     void stopsWhenCallerDisconnects() {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
+            new ChunkedReply(caller)
+                    .send(executor, RequestMemory.unbounded(), () -> new BulkMessage(RESPONSE));
             caller.grantWindow(1);
             await().atMost(TIMEOUT).until(() -> caller.sent.size() == 1);
             caller.disconnect();
@@ -137,9 +158,14 @@ class ChunkedReplyTest {
     void failureToBuildResponseIsAnInternalError() {
         var caller = new Caller();
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            new ChunkedReply(caller).send(executor, RequestMemory.unbounded(), () -> {
-                throw new IllegalStateException("injected failure: the test expects this to be logged");
-            });
+            new ChunkedReply(caller)
+                    .send(
+                            executor,
+                            RequestMemory.unbounded(),
+                            () -> {
+                                throw new IllegalStateException(
+                                        "injected failure: the test expects this to be logged");
+                            });
         }
         assertThat(caller.failure).hasMessageContaining("internal error");
         assertThat(caller.sent).isEmpty();

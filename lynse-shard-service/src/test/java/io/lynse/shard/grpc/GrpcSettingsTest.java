@@ -3,11 +3,12 @@ package io.lynse.shard.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.util.unit.DataSize;
+
+import java.util.Map;
 
 class GrpcSettingsTest {
 
@@ -27,11 +28,14 @@ class GrpcSettingsTest {
 
     @Test
     void rejectsInvalidValues() {
-        assertThatThrownBy(() -> bind(Map.of("lynse.grpc.port", 70_000))).hasRootCauseMessage("lynse.grpc.port must be -1 to 65535: 70000");
-        assertThatThrownBy(() -> bind(Map.of("lynse.grpc.entry-bytes-max", "-1MB"))).hasStackTraceContaining("entry-bytes-max must be above 0");
+        assertThatThrownBy(() -> bind(Map.of("lynse.grpc.port", 70_000)))
+                .hasRootCauseMessage("lynse.grpc.port must be -1 to 65535: 70000");
+        assertThatThrownBy(() -> bind(Map.of("lynse.grpc.entry-bytes-max", "-1MB")))
+                .hasStackTraceContaining("entry-bytes-max must be above 0");
     }
 
     private static GrpcSettings bind(Map<String, Object> properties) {
-        return new Binder(new MapConfigurationPropertySource(properties)).bindOrCreate("lynse.grpc", GrpcSettings.class);
+        return new Binder(new MapConfigurationPropertySource(properties))
+                .bindOrCreate("lynse.grpc", GrpcSettings.class);
     }
 }

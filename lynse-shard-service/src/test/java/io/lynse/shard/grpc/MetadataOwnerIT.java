@@ -3,6 +3,7 @@ package io.lynse.shard.grpc;
 import static io.lynse.shard.grpc.OwnerCluster.INITIAL_IMAGE;
 import static io.lynse.shard.grpc.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,6 +29,13 @@ import io.lynse.wire.v1.MetadataChange;
 import io.lynse.wire.v1.OwnerEntry;
 import io.lynse.wire.v1.WatchEvent;
 import io.lynse.wire.v1.WatchRequest;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,11 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class MetadataOwnerIT {
 
@@ -67,31 +70,49 @@ class MetadataOwnerIT {
     @Test
     void nodeThatIsNotAnOwnerRejectsReads() throws Exception {
         var node = cluster.add("a");
-        assertThat(node.report()).satisfies(report -> {
-            assertThat(report.getNodeId()).isEqualTo("a");
-            assertThat(report.getGroupId()).isEmpty();
-            assertThat(report.getOwnersList()).isEmpty();
-        });
-        assertThatThrownBy(node::readOnce).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Unavailable.class)
-                .extracting(LynseError::message).asString().contains("does not store the cluster metadata"));
+        assertThat(node.report())
+                .satisfies(
+                        report -> {
+                            assertThat(report.getNodeId()).isEqualTo("a");
+                            assertThat(report.getGroupId()).isEmpty();
+                            assertThat(report.getOwnersList()).isEmpty();
+                        });
+        assertThatThrownBy(node::readOnce)
+                .satisfies(
+                        failure ->
+                                assertThat(error(failure))
+                                        .isInstanceOf(LynseError.Unavailable.class)
+                                        .extracting(LynseError::message)
+                                        .asString()
+                                        .contains("does not store the cluster metadata"));
     }
 
     @Test
     void singleOwnerKeepsStateAcrossRestart() throws Exception {
         var node = cluster.form("a").getFirst();
         node.propose(new Command.CreateDatabase("db"));
-        assertThat(node.propose(new Command.CreateDatabase("db")).getAccepted().getChangesList()).isEmpty();
-        assertThat(node.propose(new Command.DropCollection(new CollectionName("none", "docs"))).hasRefused()).isTrue();
+        assertThat(node.propose(new Command.CreateDatabase("db")).getAccepted().getChangesList())
+                .isEmpty();
+        assertThat(
+                        node.propose(new Command.DropCollection(new CollectionName("none", "docs")))
+                                .hasRefused())
+                .isTrue();
         node.stop();
         node.start();
-        assertThat(eventually(node::read)).isEqualTo(INITIAL_IMAGE.apply(new MetadataRecord.DatabaseCreated("db")));
+        assertThat(eventually(node::read))
+                .isEqualTo(INITIAL_IMAGE.apply(new MetadataRecord.DatabaseCreated("db")));
         assertThat(node.report().getClusterId()).isEqualTo("cluster-1");
     }
 
     @Test
     void secondInitialImageIsIgnored() throws Exception {
         var node = cluster.form("a").getFirst();
-        var other = ClusterImage.initial("cluster-2", 4, Durability.ASYNC, List.copyOf(INITIAL_IMAGE.groups().values()));
+        var other =
+                ClusterImage.initial(
+                        "cluster-2",
+                        4,
+                        Durability.ASYNC,
+                        List.copyOf(INITIAL_IMAGE.groups().values()));
         node.propose(1000, OwnerEntry.newBuilder().setForm(ImageWire.image(other)).build());
         assertThat(node.read()).isEqualTo(INITIAL_IMAGE);
     }
@@ -110,26 +131,46 @@ class MetadataOwnerIT {
     void proposalRetriedOnOtherOwnersIsAppliedOnce() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         nodes.getFirst().propose(new Command.CreateDatabase("db"));
-        nodes.getFirst().propose(new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
-        var allocate = OwnerEntry.newBuilder().setCommand(CommandWire.command(new Command.AllocateIds(new CollectionId(1), 10, 0))).build();
+        nodes.getFirst()
+                .propose(
+                        new Command.DeclareCollection(
+                                DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
+        var allocate =
+                OwnerEntry.newBuilder()
+                        .setCommand(
+                                CommandWire.command(
+                                        new Command.AllocateIds(new CollectionId(1), 10, 0)))
+                        .build();
         var replies = nodes.stream().map(node -> node.propose(1000, allocate)).distinct().toList();
         assertThat(replies).hasSize(1);
-        assertThat(nodes.getLast().read().collection(new CollectionId(1)).orElseThrow().nextId()).isEqualTo(10);
+        assertThat(nodes.getLast().read().collection(new CollectionId(1)).orElseThrow().nextId())
+                .isEqualTo(10);
     }
 
-    /** Ratis loses its retry cache on restart, except for the entries that it replays from its log. */
+    /**
+     * Ratis loses its retry cache on restart, except for the entries that it replays from its log.
+     */
     @Test
     void proposalRetriedAfterRestartIsAppliedOnce() throws Exception {
         var node = cluster.form("a").getFirst();
         node.propose(new Command.CreateDatabase("db"));
-        node.propose(new Command.DeclareCollection(DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
-        var allocate = OwnerEntry.newBuilder().setCommand(CommandWire.command(new Command.AllocateIds(new CollectionId(1), 10, 0))).build();
+        node.propose(
+                new Command.DeclareCollection(
+                        DOCS, new CollectionSpec(4, ElementType.FLOAT32, null), null));
+        var allocate =
+                OwnerEntry.newBuilder()
+                        .setCommand(
+                                CommandWire.command(
+                                        new Command.AllocateIds(new CollectionId(1), 10, 0)))
+                        .build();
         var first = node.propose(1000, allocate);
-        for (int i = 0; i < 60; i++) node.propose(new Command.CreateDatabase("db" + i)); // enough for a snapshot that covers the proposal
+        // Enough for a snapshot that covers the proposal.
+        for (int i = 0; i < 60; i++) node.propose(new Command.CreateDatabase("db" + i));
         node.stop();
         node.start();
         assertThat(eventually(() -> node.propose(1000, allocate))).isEqualTo(first);
-        assertThat(node.read().collection(new CollectionId(1)).orElseThrow().nextId()).isEqualTo(10);
+        assertThat(node.read().collection(new CollectionId(1)).orElseThrow().nextId())
+                .isEqualTo(10);
     }
 
     @Test
@@ -139,12 +180,19 @@ class MetadataOwnerIT {
         var rest = nodes.stream().filter(node -> node != leader).toList();
         leader.stop();
         eventually(() -> rest.getFirst().propose(new Command.CreateDatabase("without the leader")));
-        assertThat(eventually(() -> rest.getLast().read()).databases()).contains("without the leader");
+        assertThat(eventually(() -> rest.getLast().read()).databases())
+                .contains("without the leader");
         leader.start();
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(leader.readLocal()).isEqualTo(rest.getFirst().read()));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(leader.readLocal()).isEqualTo(rest.getFirst().read()));
     }
 
-    /** Simulates a process that is killed after it installs the leader's snapshot, but before its log continues past that snapshot. */
+    /**
+     * Simulates a process that is killed after it installs the leader's snapshot, but before its
+     * log continues past that snapshot.
+     */
     @Test
     void anOwnerWhoseLogEndsBeforeItsSnapshotCatchesUp() throws Exception {
         var nodes = cluster.form("a", "b", "c");
@@ -158,19 +206,33 @@ class MetadataOwnerIT {
         }
         await().atMost(TIMEOUT).until(() -> snapshots(leader).size(), files -> files >= 4);
         for (Path file : snapshots(leader)) {
-            Files.copy(file, killed.disk.resolve(leader.disk.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    file,
+                    killed.disk.resolve(leader.disk.relativize(file)),
+                    StandardCopyOption.REPLACE_EXISTING);
         }
         killed.start();
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
         eventually(() -> leader.propose(new Command.CreateDatabase("after it")));
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(killed.readLocal()).isEqualTo(leader.read()));
     }
 
-    /** Returns the snapshot files. Two snapshots are retained, each with a checksum file. Incomplete files have other suffixes. */
+    /**
+     * Returns the snapshot files. Two snapshots are retained, each with a checksum file. Incomplete
+     * files have other suffixes.
+     */
     private static List<Path> snapshots(OwnerCluster.Node node) throws IOException {
         try (var groups = Files.list(node.disk)) {
             try (var files = Files.list(groups.findFirst().orElseThrow().resolve("sm"))) {
-                return files.filter(file -> !file.toString().endsWith(".aside") && !file.toString().endsWith(".tmp")).toList();
+                return files.filter(
+                                file ->
+                                        !file.toString().endsWith(".aside")
+                                                && !file.toString().endsWith(".tmp"))
+                        .toList();
             }
         }
     }
@@ -180,13 +242,24 @@ class MetadataOwnerIT {
         var nodes = cluster.form("a", "b", "c");
         nodes.getFirst().propose(new Command.CreateDatabase("db"));
         var survivor = nodes.getFirst();
-        await().atMost(TIMEOUT).until(() -> survivor.readLocal() != null && survivor.readLocal().databases().contains("db"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                survivor.readLocal() != null
+                                        && survivor.readLocal().databases().contains("db"));
         nodes.get(1).stop();
         nodes.get(2).stop();
         assertThatThrownBy(() -> survivor.proposeOnce(new Command.CreateDatabase("alone")))
-                .satisfies(failure -> assertThat(Status.fromThrowable(failure).getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED));
+                .satisfies(
+                        failure ->
+                                assertThat(Status.fromThrowable(failure).getCode())
+                                        .isIn(
+                                                Status.Code.UNAVAILABLE,
+                                                Status.Code.DEADLINE_EXCEEDED));
         assertThatThrownBy(survivor::readOnce).isInstanceOf(StatusRuntimeException.class);
-        assertThat(Objects.requireNonNull(survivor.readLocal()).databases()).contains("db").doesNotContain("alone");
+        assertThat(Objects.requireNonNull(survivor.readLocal()).databases())
+                .contains("db")
+                .doesNotContain("alone");
         nodes.get(1).start();
         eventually(() -> survivor.propose(new Command.CreateDatabase("two again")));
     }
@@ -195,19 +268,33 @@ class MetadataOwnerIT {
     void ownerRejectsJoiningAnotherRaftGroup() throws Exception {
         var a = cluster.form("a").getFirst();
         var request = JoinOwnersRequest.newBuilder().setGroupId(new UUID(1, 2).toString()).build();
-        assertThatThrownBy(() -> a.stub().join(request)).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(() -> a.stub().join(request))
+                .satisfies(
+                        failure ->
+                                assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class));
         assertThatThrownBy(() -> a.stub().join(request.toBuilder().setGroupId("../x").build()))
-                .satisfies(failure -> assertThat(error(failure)).isInstanceOfSatisfying(LynseError.InvalidArgument.class, wrong -> assertThat(wrong.field()).isEqualTo("group_id")));
+                .satisfies(
+                        failure ->
+                                assertThat(error(failure))
+                                        .isInstanceOfSatisfying(
+                                                LynseError.InvalidArgument.class,
+                                                wrong ->
+                                                        assertThat(wrong.field())
+                                                                .isEqualTo("group_id")));
     }
 
     @Test
     void watchDeliversChangesInOrderAndResumes() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         try (var watch = new Watch(nodes.get(1), 0, true)) {
-            await().atMost(TIMEOUT).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
-            for (int i = 0; i < 20; i++) nodes.get(i % 3).propose(new Command.CreateDatabase("db" + i));
+            await().atMost(TIMEOUT)
+                    .until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
+            for (int i = 0; i < 20; i++) {
+                nodes.get(i % 3).propose(new Command.CreateDatabase("db" + i));
+            }
             await().atMost(TIMEOUT).until(() -> watch.created().size() == 20);
-            assertThat(watch.created()).isEqualTo(IntStream.range(0, 20).mapToObj(i -> "db" + i).toList());
+            assertThat(watch.created())
+                    .isEqualTo(IntStream.range(0, 20).mapToObj(i -> "db" + i).toList());
         }
         long seen = nodes.get(2).report().getApplied();
         nodes.getFirst().propose(new Command.CreateDatabase("later"));
@@ -221,25 +308,51 @@ class MetadataOwnerIT {
     void ownerWithoutLeaderEndsWatches() throws Exception {
         var nodes = cluster.form("a", "b", "c");
         try (var watch = new Watch(nodes.getFirst(), 0, true)) {
-            await().atMost(TIMEOUT).until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
+            await().atMost(TIMEOUT)
+                    .until(() -> watch.events.stream().anyMatch(WatchEvent::hasImage));
             watch.ended = null; // a JVM pause may have ended and resumed the watch earlier
             nodes.get(1).stop();
             nodes.get(2).stop();
             await().atMost(TIMEOUT).until(() -> watch.ended != null);
-            assertThat(error(Objects.requireNonNull(watch.ended))).isInstanceOf(LynseError.Unavailable.class);
+            assertThat(error(Objects.requireNonNull(watch.ended)))
+                    .isInstanceOf(LynseError.Unavailable.class);
         }
     }
 
     @Test
     void aNodeJoinsOneGroupAtATime() throws Exception {
         var node = cluster.add("a");
-        var joins = IntStream.range(0, 8).mapToObj(i -> Thread.ofVirtual().unstarted(() -> {
-            try {
-                node.stub().join(JoinOwnersRequest.newBuilder().setGroupId(new UUID(1, i).toString()).addOwners(node.asOwner()).build());
-            } catch (StatusRuntimeException another) {
-                assertThat(error(another)).isInstanceOf(LynseError.Conflict.class);
-            }
-        })).toList();
+        var joins =
+                IntStream.range(0, 8)
+                        .mapToObj(
+                                i ->
+                                        Thread.ofVirtual()
+                                                .unstarted(
+                                                        () -> {
+                                                            try {
+                                                                node.stub()
+                                                                        .join(
+                                                                                JoinOwnersRequest
+                                                                                        .newBuilder()
+                                                                                        .setGroupId(
+                                                                                                new UUID(
+                                                                                                                1,
+                                                                                                                i)
+                                                                                                        .toString())
+                                                                                        .addOwners(
+                                                                                                node
+                                                                                                        .asOwner())
+                                                                                        .build());
+                                                            } catch (
+                                                                    StatusRuntimeException
+                                                                            another) {
+                                                                assertThat(error(another))
+                                                                        .isInstanceOf(
+                                                                                LynseError.Conflict
+                                                                                        .class);
+                                                            }
+                                                        }))
+                        .toList();
         joins.forEach(Thread::start);
         for (Thread join : joins) join.join();
         try (var directories = Files.list(node.disk)) {
@@ -251,11 +364,20 @@ class MetadataOwnerIT {
     void rejectsWatchForAnotherCluster() throws Exception {
         var node = cluster.form("a").getFirst();
         var events = node.stub().watch(WatchRequest.newBuilder().setClusterId("cluster-2").build());
-        assertThatThrownBy(events::hasNext).satisfies(failure -> assertThat(error(failure)).isInstanceOf(LynseError.Conflict.class)
-                .extracting(LynseError::message).asString().contains("cluster-1", "cluster-2"));
+        assertThatThrownBy(events::hasNext)
+                .satisfies(
+                        failure ->
+                                assertThat(error(failure))
+                                        .isInstanceOf(LynseError.Conflict.class)
+                                        .extracting(LynseError::message)
+                                        .asString()
+                                        .contains("cluster-1", "cluster-2"));
     }
 
-    /** Collects watch events until it is closed, or until the owner ends the stream, as it does while it has no leader. */
+    /**
+     * Collects watch events until it is closed, or until the owner ends the stream, as it does
+     * while it has no leader.
+     */
     private static final class Watch implements AutoCloseable, StreamObserver<WatchEvent> {
         final List<WatchEvent> events = new CopyOnWriteArrayList<>();
         volatile @Nullable Throwable ended;
@@ -277,12 +399,26 @@ class MetadataOwnerIT {
         }
 
         private void watch(long position) {
-            context.run(() -> node.asyncStub().watch(WatchRequest.newBuilder().setClusterId("cluster-1").setAfter(position).build(), this));
+            context.run(
+                    () ->
+                            node.asyncStub()
+                                    .watch(
+                                            WatchRequest.newBuilder()
+                                                    .setClusterId("cluster-1")
+                                                    .setAfter(position)
+                                                    .build(),
+                                            this));
         }
 
         List<String> created() {
-            return events.stream().flatMap(event -> event.getChanges().getChangesList().stream())
-                    .filter(change -> change.getKindCase() == MetadataChange.KindCase.DATABASE_CREATED).map(MetadataChange::getDatabaseCreated).toList();
+            return events.stream()
+                    .flatMap(event -> event.getChanges().getChangesList().stream())
+                    .filter(
+                            change ->
+                                    change.getKindCase()
+                                            == MetadataChange.KindCase.DATABASE_CREATED)
+                    .map(MetadataChange::getDatabaseCreated)
+                    .toList();
         }
 
         @Override
@@ -294,7 +430,13 @@ class MetadataOwnerIT {
         public void onError(Throwable failure) {
             ended = failure;
             if (resumes && !context.isCancelled()) {
-                CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(() -> watch(events.isEmpty() ? after : events.getLast().getPosition()));
+                CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
+                        .execute(
+                                () ->
+                                        watch(
+                                                events.isEmpty()
+                                                        ? after
+                                                        : events.getLast().getPosition()));
             }
         }
 

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.lynse.http.tls.Tls;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeChannelsTest {
 
     @ParameterizedTest
-    @CsvSource({"http://a.b:7638, a.b:17638", "http://10.0.0.1:7638, 10.0.0.1:17638", "http://[fd00::1]:7638, [fd00::1]:17638"})
+    @CsvSource({
+        "http://a.b:7638, a.b:17638",
+        "http://10.0.0.1:7638, 10.0.0.1:17638",
+        "http://[fd00::1]:7638, [fd00::1]:17638"
+    })
     void opensChannelForEverySupportedAddressForm(String uri, String expectedAuthority) {
         String address = NodeChannels.address(uri);
         assertThat(address).isEqualTo(expectedAuthority);

@@ -2,6 +2,7 @@ package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.OwnerCluster.eventually;
 import static io.lynse.shard.grpc.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,13 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.wire.v1.Owner;
 import io.lynse.wire.v1.OwnerReport;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,11 +28,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class OwnerChangeIT {
 
@@ -44,7 +47,11 @@ class OwnerChangeIT {
     @Test
     void anOwnerWhoseDiskWasLostIsReplacedByAnotherAtItsAddress() throws Exception {
         var nodes = cluster.form("a", "b", "c");
-        var lost = nodes.stream().filter(node -> !node.id.equals(leader(nodes).id)).findFirst().orElseThrow();
+        var lost =
+                nodes.stream()
+                        .filter(node -> !node.id.equals(leader(nodes).id))
+                        .findFirst()
+                        .orElseThrow();
         var rest = nodes.stream().filter(node -> node != lost).toList();
         lost.stop();
         // Exceed the retained log, so that the new owner needs a snapshot.
@@ -52,9 +59,19 @@ class OwnerChangeIT {
         var replacement = cluster.add("c2", lost.port);
         replacement.join(List.of());
         var report = rest.getFirst().change(rest.getFirst(), rest.getLast(), replacement);
-        assertThat(report.getOwnersList().stream().map(Owner::getNodeId)).contains("c2").doesNotContain(lost.id).hasSize(3);
+        assertThat(report.getOwnersList().stream().map(Owner::getNodeId))
+                .contains("c2")
+                .doesNotContain(lost.id)
+                .hasSize(3);
         rest.getFirst().stop();
-        assertThat(eventually(() -> replacement.propose(new Command.CreateDatabase("with the newcomer"))).hasAccepted()).isTrue();
+        assertThat(
+                        eventually(
+                                        () ->
+                                                replacement.propose(
+                                                        new Command.CreateDatabase(
+                                                                "with the newcomer")))
+                                .hasAccepted())
+                .isTrue();
         assertThat(replacement.read().databases()).hasSize(201);
     }
 
@@ -68,10 +85,13 @@ class OwnerChangeIT {
         c.join(List.of());
         assertThat(a.change(a, b, c).getOwnersList()).hasSize(3);
         assertThat(c.read().databases()).containsExactly("db");
-        assertThat(eventually(() -> c.change(b)).getOwnersList()).extracting(Owner::getNodeId).containsExactly("b");
+        assertThat(eventually(() -> c.change(b)).getOwnersList())
+                .extracting(Owner::getNodeId)
+                .containsExactly("b");
         a.stop();
         c.stop();
-        assertThat(eventually(() -> b.propose(new Command.CreateDatabase("alone"))).hasAccepted()).isTrue();
+        assertThat(eventually(() -> b.propose(new Command.CreateDatabase("alone"))).hasAccepted())
+                .isTrue();
     }
 
     /** Ratis shuts down on a removed owner when it has had no leader for a while. */
@@ -82,19 +102,27 @@ class OwnerChangeIT {
         var others = nodes.stream().filter(node -> node != leader).toList();
         var remaining = others.getFirst();
         leader.propose(new Command.CreateDatabase("db"));
-        assertThat(eventually(() -> remaining.change(remaining)).getOwnersList()).extracting(Owner::getNodeId).containsExactly(remaining.id);
+        assertThat(eventually(() -> remaining.change(remaining)).getOwnersList())
+                .extracting(Owner::getNodeId)
+                .containsExactly(remaining.id);
         for (var removed : List.of(leader, others.getLast())) {
             eventually(() -> removed.report().getClosed() ? true : null);
-            eventually(() -> removed.hasStopped() ? null : true); // an owner that missed the change must ask the others
+            // An owner that missed the change must ask the others.
+            eventually(() -> removed.hasStopped() ? null : true);
         }
         remaining.propose(new Command.CreateDatabase("without them"));
         leader.join(List.of());
         others.getLast().join(List.of());
-        assertThat(remaining.change(leader, remaining, others.getLast()).getOwnersList()).hasSize(3);
+        assertThat(remaining.change(leader, remaining, others.getLast()).getOwnersList())
+                .hasSize(3);
         remaining.stop();
-        assertThat(eventually(() -> leader.propose(new Command.CreateDatabase("with them"))).hasAccepted()).isTrue();
+        assertThat(
+                        eventually(() -> leader.propose(new Command.CreateDatabase("with them")))
+                                .hasAccepted())
+                .isTrue();
         for (var rejoined : List.of(leader, others.getLast())) {
-            assertThat(eventually(rejoined::read).databases()).containsExactlyInAnyOrder("db", "without them", "with them");
+            assertThat(eventually(rejoined::read).databases())
+                    .containsExactlyInAnyOrder("db", "without them", "with them");
             assertThat(rejoined.report().getClosed()).isFalse();
         }
     }
@@ -107,18 +135,30 @@ class OwnerChangeIT {
         var offline = others.getLast();
         eventually(offline::readLocal);
         offline.stop();
-        assertThat(eventually(() -> leader.change(leader, others.getFirst())).getOwnersList()).hasSize(2);
+        assertThat(eventually(() -> leader.change(leader, others.getFirst())).getOwnersList())
+                .hasSize(2);
         offline.start();
         eventually(() -> offline.report().getClosed() ? true : null);
         assertThat(offline.report().getOwnersList()).as("its stale list of owners").hasSize(3);
         eventually(() -> offline.hasStopped() ? null : true);
         offline.join(List.of());
-        assertThat(eventually(() -> leader(nodes).change(leader, others.getFirst(), offline)).getOwnersList()).hasSize(3);
+        assertThat(
+                        eventually(() -> leader(nodes).change(leader, others.getFirst(), offline))
+                                .getOwnersList())
+                .hasSize(3);
         eventually(() -> leader.propose(new Command.CreateDatabase("with it")));
-        eventually(() -> offline.readLocal() != null && offline.readLocal().databases().contains("with it") ? true : null);
+        eventually(
+                () ->
+                        offline.readLocal() != null
+                                        && offline.readLocal().databases().contains("with it")
+                                ? true
+                                : null);
     }
 
-    /** Ratis rejects a reconfiguration while another is in progress, including a new leader's first configuration entry. */
+    /**
+     * Ratis rejects a reconfiguration while another is in progress, including a new leader's first
+     * configuration entry.
+     */
     @Test
     void concurrentChangesAreSerialized() throws Exception {
         var a = cluster.form("a").getFirst();
@@ -142,8 +182,12 @@ class OwnerChangeIT {
         b.stop();
         try (var caller = Executors.newVirtualThreadPerTaskExecutor()) {
             var change = caller.submit(() -> a.changeOnce(a, b));
-            // Keep this short: the change times out after ten seconds, and the JVM may pause for part of that time.
-            Awaitility.await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(30)).until(() -> change.state() == Future.State.RUNNING);
+            // Keep this short: the change times out after ten seconds, and the JVM may pause for
+            // part of that time.
+            Awaitility.await()
+                    .during(Duration.ofSeconds(2))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> change.state() == Future.State.RUNNING);
             b.start();
             assertThat(change.get().getOwnersList()).hasSize(2);
         }
@@ -155,8 +199,13 @@ class OwnerChangeIT {
         var leader = leader(nodes);
         var remaining = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
         eventually(() -> remaining.change(remaining));
-        assertThat(eventually(() -> remaining.propose(new Command.CreateDatabase("alone"))).hasAccepted()).isTrue();
-        assertThat(remaining.report().getOwnersList()).extracting(Owner::getNodeId).containsExactly(remaining.id);
+        assertThat(
+                        eventually(() -> remaining.propose(new Command.CreateDatabase("alone")))
+                                .hasAccepted())
+                .isTrue();
+        assertThat(remaining.report().getOwnersList())
+                .extracting(Owner::getNodeId)
+                .containsExactly(remaining.id);
     }
 
     @Test
@@ -169,7 +218,8 @@ class OwnerChangeIT {
         cluster.add("wiped", others.getFirst().port).join(List.of());
         others.getLast().stop();
         // Two nodes are running, but one of them is not an owner, so there is no quorum.
-        assertThatThrownBy(() -> leader.proposeOnce(new Command.CreateDatabase("alone"))).isInstanceOf(StatusRuntimeException.class);
+        assertThatThrownBy(() -> leader.proposeOnce(new Command.CreateDatabase("alone")))
+                .isInstanceOf(StatusRuntimeException.class);
         others.getLast().start();
         eventually(() -> others.getLast().propose(new Command.CreateDatabase("two again")));
     }
@@ -180,8 +230,16 @@ class OwnerChangeIT {
         var a = nodes.getFirst();
         var b = cluster.add("b");
         b.join(List.of());
-        assertThatThrownBy(() -> a.changeFrom(List.of(b), a, b)).satisfies(failure ->
-                assertThat(GrpcErrors.fromGrpc(failure)).hasValueSatisfying(error -> assertThat(error).isInstanceOf(LynseError.Conflict.class)));
+        assertThatThrownBy(() -> a.changeFrom(List.of(b), a, b))
+                .satisfies(
+                        failure ->
+                                assertThat(GrpcErrors.fromGrpc(failure))
+                                        .hasValueSatisfying(
+                                                error ->
+                                                        assertThat(error)
+                                                                .isInstanceOf(
+                                                                        LynseError.Conflict
+                                                                                .class)));
         assertThat(a.changeFrom(List.of(a), a, b).getOwnersList()).hasSize(2);
     }
 
@@ -191,14 +249,24 @@ class OwnerChangeIT {
         var leader = leader(nodes);
         var other = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
         var first = LeaseEpoch.NONE.next();
-        leader.propose(new Command.AcquireLease(new LeaseImage.Holder("one", "1"), LeaseEpoch.NONE, 0));
+        leader.propose(
+                new Command.AcquireLease(new LeaseImage.Holder("one", "1"), LeaseEpoch.NONE, 0));
         leader.propose(new Command.AcquireLease(new LeaseImage.Holder("two", "1"), first, 0));
         // Also through an owner that is not the leader.
         for (var target : List.of(leader, other)) {
-            assertThatThrownBy(() -> target.changeUnder(first, nodes, leader, other)).satisfies(failure ->
-                    assertThat(GrpcErrors.fromGrpc(failure)).hasValueSatisfying(error -> assertThat(error).isInstanceOf(LynseError.Conflict.class)));
+            assertThatThrownBy(() -> target.changeUnder(first, nodes, leader, other))
+                    .satisfies(
+                            failure ->
+                                    assertThat(GrpcErrors.fromGrpc(failure))
+                                            .hasValueSatisfying(
+                                                    error ->
+                                                            assertThat(error)
+                                                                    .isInstanceOf(
+                                                                            LynseError.Conflict
+                                                                                    .class)));
         }
         assertThat(leader.report().getOwnersList()).hasSize(3);
-        assertThat(other.changeUnder(first.next(), nodes, leader, other).getOwnersList()).hasSize(2);
+        assertThat(other.changeUnder(first.next(), nodes, leader, other).getOwnersList())
+                .hasSize(2);
     }
 }

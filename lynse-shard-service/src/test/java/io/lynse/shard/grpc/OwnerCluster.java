@@ -1,6 +1,7 @@
 package io.lynse.shard.grpc;
 
 import com.google.protobuf.ByteString;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -32,6 +33,10 @@ import io.lynse.wire.v1.OwnerReport;
 import io.lynse.wire.v1.ProposeReply;
 import io.lynse.wire.v1.ProposeRequest;
 import io.lynse.wire.v1.ReadImageRequest;
+
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -47,17 +52,29 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
-/** An in-process cluster of nodes that run only the metadata gRPC service and Raft, with real sockets and disks. */
+/**
+ * An in-process cluster of nodes that run only the metadata gRPC service and Raft, with real
+ * sockets and disks.
+ */
 final class OwnerCluster implements AutoCloseable {
 
     static final OwnerSettings SETTINGS = new OwnerSettings(Duration.ofMillis(300), 50);
-    static final ClusterImage INITIAL_IMAGE = ClusterImage.initial("cluster-1", 8, Durability.DEFAULT, List.of(new ShardGroupImage(
-            new ShardGroupId("sg0"), new MemberImage("http://a:1", new NodeId("node-a")), new Epoch(1), 1, List.of())));
+    static final ClusterImage INITIAL_IMAGE =
+            ClusterImage.initial(
+                    "cluster-1",
+                    8,
+                    Durability.DEFAULT,
+                    List.of(
+                            new ShardGroupImage(
+                                    new ShardGroupId("sg0"),
+                                    new MemberImage("http://a:1", new NodeId("node-a")),
+                                    new Epoch(1),
+                                    1,
+                                    List.of())));
 
-    private static final Set<Status.Code> TRANSIENT_CODES = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+    private static final Set<Status.Code> TRANSIENT_CODES =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
     private static final ByteString PROPOSER = ByteString.copyFrom(new byte[16]);
 
     private final Path directory;
@@ -105,13 +122,19 @@ final class OwnerCluster implements AutoCloseable {
         void start(OwnerSettings settings) throws IOException {
             owner = MetadataOwner.start(disk, new NodeId(id), settings, OwnerCluster::channel);
             service = new OwnerService(owner, () -> null, OwnerCluster::channel);
-            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
-                    .executor(calls).addService(owner.inbound()).addService(service).build().start();
+            server =
+                    NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+                            .executor(calls)
+                            .addService(owner.inbound())
+                            .addService(service)
+                            .build()
+                            .start();
             channel.resetConnectBackoff();
         }
 
         void awaitTurnToLeave() {
-            Objects.requireNonNull(owner).awaitTurnToLeave(Deadline.after(Duration.ofMinutes(3)), () -> false);
+            Objects.requireNonNull(owner)
+                    .awaitTurnToLeave(Deadline.after(Duration.ofMinutes(3)), () -> false);
         }
 
         void transferLeadership() {
@@ -133,7 +156,8 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         MetadataOwnerBlockingStub stub() {
-            return MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+            return MetadataOwnerGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(20, TimeUnit.SECONDS);
         }
 
         MetadataOwnerGrpc.MetadataOwnerStub asyncStub() {
@@ -150,7 +174,11 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         OwnerReport join(List<Owner> owners) {
-            return stub().join(JoinOwnersRequest.newBuilder().setGroupId(group.toString()).addAllOwners(owners).build());
+            return stub().join(
+                            JoinOwnersRequest.newBuilder()
+                                    .setGroupId(group.toString())
+                                    .addAllOwners(owners)
+                                    .build());
         }
 
         OwnerReport change(Node... owners) {
@@ -161,19 +189,28 @@ final class OwnerCluster implements AutoCloseable {
             return changeUnder(null, expected, owners);
         }
 
-        /** Requests a change without retrying on a conflict with another change. Retries only if the leader stepped down, as it does during a JVM pause. */
+        /**
+         * Requests a change without retrying on a conflict with another change. Retries only if the
+         * leader stepped down, as it does during a JVM pause.
+         */
         OwnerReport changeOnce(Node... owners) {
             long term = report().getTerm();
-            return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO)
-                    .ignoreExceptionsMatching(_ -> !report().getRole().equals("leader") || report().getTerm() != term)
-                    .until(() -> stub().changeOwners(change(null, List.of(), owners)), Objects::nonNull);
+            return Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptionsMatching(
+                            _ -> !report().getRole().equals("leader") || report().getTerm() != term)
+                    .until(
+                            () -> stub().changeOwners(change(null, List.of(), owners)),
+                            Objects::nonNull);
         }
 
         OwnerReport changeUnder(@Nullable LeaseEpoch lease, List<Node> expected, Node... owners) {
             return retryTransient(() -> stub().changeOwners(change(lease, expected, owners)));
         }
 
-        private static ChangeOwnersRequest change(@Nullable LeaseEpoch lease, List<Node> expected, Node... owners) {
+        private static ChangeOwnersRequest change(
+                @Nullable LeaseEpoch lease, List<Node> expected, Node... owners) {
             var request = ChangeOwnersRequest.newBuilder();
             if (lease != null) request.setUnderLease(lease.value());
             for (Node node : expected) request.addExpected(node.asOwner());
@@ -182,7 +219,9 @@ final class OwnerCluster implements AutoCloseable {
         }
 
         ProposeReply propose(Command command) {
-            return propose(proposals.incrementAndGet(), OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build());
+            return propose(
+                    proposals.incrementAndGet(),
+                    OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build());
         }
 
         ProposeReply propose(long proposal, OwnerEntry entry) {
@@ -191,11 +230,18 @@ final class OwnerCluster implements AutoCloseable {
 
         /** Proposes without retrying, so it fails without a quorum. */
         ProposeReply proposeOnce(Command command) {
-            return proposeOnce(proposals.incrementAndGet(), OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build());
+            return proposeOnce(
+                    proposals.incrementAndGet(),
+                    OwnerEntry.newBuilder().setCommand(CommandWire.command(command)).build());
         }
 
         private ProposeReply proposeOnce(long proposal, OwnerEntry entry) {
-            return stub().propose(ProposeRequest.newBuilder().setProposerId(PROPOSER).setProposalId(proposal).setEntry(entry).build());
+            return stub().propose(
+                            ProposeRequest.newBuilder()
+                                    .setProposerId(PROPOSER)
+                                    .setProposalId(proposal)
+                                    .setEntry(entry)
+                                    .build());
         }
 
         /** Reads the image with confirmation by a quorum, retrying transient errors. */
@@ -225,39 +271,75 @@ final class OwnerCluster implements AutoCloseable {
         return node;
     }
 
-    /** Starts nodes with the given ids and forms a Raft group whose image is {@link #INITIAL_IMAGE}. */
+    /**
+     * Starts nodes with the given ids and forms a Raft group whose image is {@link #INITIAL_IMAGE}.
+     */
     List<Node> form(String... ids) throws IOException {
         var nodes = new ArrayList<Node>();
         for (String id : ids) nodes.add(add(id));
         List<Owner> owners = nodes.stream().map(Node::asOwner).toList();
         for (Node node : nodes) node.join(owners);
-        eventually(() -> nodes.getFirst().propose(proposals.incrementAndGet(), OwnerEntry.newBuilder().setForm(ImageWire.image(INITIAL_IMAGE)).build()));
+        eventually(
+                () ->
+                        nodes.getFirst()
+                                .propose(
+                                        proposals.incrementAndGet(),
+                                        OwnerEntry.newBuilder()
+                                                .setForm(ImageWire.image(INITIAL_IMAGE))
+                                                .build()));
         return nodes;
     }
 
     static Node leader(List<Node> nodes) {
-        return eventually(() -> nodes.stream().filter(node -> node.report().getRole().equals("leader")).findFirst().orElse(null));
+        return eventually(
+                () ->
+                        nodes.stream()
+                                .filter(node -> node.report().getRole().equals("leader"))
+                                .findFirst()
+                                .orElse(null));
     }
 
     /** Retries while the owners elect a leader. */
     static <T> T eventually(Callable<T> work) {
-        return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO).ignoreExceptions().until(work, Objects::nonNull);
+        return Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(work, Objects::nonNull);
     }
 
-    /** Retries transient errors, as coordinators do. A leader steps down whenever the JVM pauses, and nothing commits until a new one is elected. */
+    /**
+     * Retries transient errors, as coordinators do. A leader steps down whenever the JVM pauses,
+     * and nothing commits until a new one is elected.
+     */
     private static <T> T retryTransient(Callable<T> work) {
-        return Awaitility.await().atMost(Duration.ofSeconds(60)).pollDelay(Duration.ZERO)
-                .ignoreExceptionsMatching(failure -> TRANSIENT_CODES.contains(Status.fromThrowable(failure).getCode())).until(work, Objects::nonNull);
+        return Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(
+                        failure ->
+                                TRANSIENT_CODES.contains(Status.fromThrowable(failure).getCode()))
+                .until(work, Objects::nonNull);
     }
 
     private static ManagedChannel channel(String address) {
-        return NettyChannelBuilder.forTarget(address).usePlaintext().maxInboundMessageSize(64 << 20).build();
+        return NettyChannelBuilder.forTarget(address)
+                .usePlaintext()
+                .maxInboundMessageSize(64 << 20)
+                .build();
     }
 
     @Override
     public void close() {
         // Stop the nodes in parallel, because each takes up to a second.
-        CompletableFuture.allOf(allNodes.stream().map(node -> CompletableFuture.runAsync(node::stop, Thread::startVirtualThread)).toArray(CompletableFuture[]::new)).join();
+        CompletableFuture.allOf(
+                        allNodes.stream()
+                                .map(
+                                        node ->
+                                                CompletableFuture.runAsync(
+                                                        node::stop, Thread::startVirtualThread))
+                                .toArray(CompletableFuture[]::new))
+                .join();
         for (Node node : allNodes) {
             node.channel.shutdownNow();
             node.calls.shutdownNow();

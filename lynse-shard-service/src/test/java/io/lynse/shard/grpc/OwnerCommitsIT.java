@@ -4,16 +4,22 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.metadata.Command;
 import io.lynse.shard.metadata.OwnerSettings;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Raft followers must learn of a commit immediately. Otherwise a promotion takes a quarter of a second longer when the coordinator watches a follower. */
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Raft followers must learn of a commit immediately. Otherwise a promotion takes a quarter of a
+ * second longer when the coordinator watches a follower.
+ */
 class OwnerCommitsIT {
 
-    private static final OwnerSettings ONE_HEARTBEAT_A_SECOND = new OwnerSettings(Duration.ofSeconds(2), 10_000);
+    private static final OwnerSettings ONE_HEARTBEAT_A_SECOND =
+            new OwnerSettings(Duration.ofSeconds(2), 10_000);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More than the number of heartbeats before the test times out. */
@@ -24,11 +30,27 @@ class OwnerCommitsIT {
         try (var cluster = new OwnerCluster(directory, ONE_HEARTBEAT_A_SECOND)) {
             var nodes = cluster.form("a", "b", "c");
             var committed = new AtomicInteger();
-            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
-                boolean allApplied = nodes.stream().map(OwnerCluster.Node::readLocal).allMatch(image -> image != null && image.databases().size() == committed.get());
-                if (allApplied) nodes.getFirst().propose(new Command.CreateDatabase("db" + committed.incrementAndGet()));
-                return committed.get();
-            }, count -> count == COMMITS);
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(
+                            () -> {
+                                boolean allApplied =
+                                        nodes.stream()
+                                                .map(OwnerCluster.Node::readLocal)
+                                                .allMatch(
+                                                        image ->
+                                                                image != null
+                                                                        && image.databases().size()
+                                                                                == committed.get());
+                                if (allApplied) {
+                                    nodes.getFirst()
+                                            .propose(
+                                                    new Command.CreateDatabase(
+                                                            "db" + committed.incrementAndGet()));
+                                }
+                                return committed.get();
+                            },
+                            count -> count == COMMITS);
         }
     }
 }

@@ -1,25 +1,19 @@
 package io.lynse.shard.grpc;
 
 import static io.lynse.shard.grpc.OwnerCluster.leader;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.CodedInputStream;
+
 import io.lynse.metadata.Command;
 import io.lynse.metadata.wire.CommandWire;
 import io.lynse.shard.metadata.OwnerSettings;
 import io.lynse.wire.v1.OwnerEntry;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.Function;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,42 +24,69 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.util.FileSystemUtils;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
 /** Starts a metadata owner on Raft logs that Ratis wrote and the test then tore or corrupted. */
 class RaftLogRecoveryIT {
 
-    private static final OwnerSettings SINGLE_OWNER = new OwnerSettings(Duration.ofMillis(50), 10_000);
+    private static final OwnerSettings SINGLE_OWNER =
+            new OwnerSettings(Duration.ofMillis(50), 10_000);
     private static final int PREALLOCATED = 1 << 20;
     private static final String KEPT = "kept";
-    private static final String LAST = "last-" + "x".repeat(100); // The entry's length then needs two bytes.
+    // The entry's length then needs two bytes.
+    private static final String LAST = "last-" + "x".repeat(100);
 
-    static final List<Arguments> TORN_ENTRIES = List.of(
-            edit("partial length", segment -> segment.prefix(segment.last() + 1)),
-            edit("partial length, then zeros", segment -> segment.zeroed(segment.last() + 1, segment.end())),
-            edit("partial body", segment -> segment.prefix(segment.last() + 40)),
-            edit("partial body, then zeros", segment -> segment.zeroed(segment.last() + 40, segment.end())),
-            edit("partial checksum, then zeros", segment -> segment.zeroed(segment.end() - 3, segment.end())),
-            edit("wrong checksum", segment -> segment.flipped(segment.end() - 1)),
-            edit("only the end of the entry", segment -> segment.zeroed(segment.last(), segment.last() + 40)));
+    static final List<Arguments> TORN_ENTRIES =
+            List.of(
+                    edit("partial length", segment -> segment.prefix(segment.last() + 1)),
+                    edit(
+                            "partial length, then zeros",
+                            segment -> segment.zeroed(segment.last() + 1, segment.end())),
+                    edit("partial body", segment -> segment.prefix(segment.last() + 40)),
+                    edit(
+                            "partial body, then zeros",
+                            segment -> segment.zeroed(segment.last() + 40, segment.end())),
+                    edit(
+                            "partial checksum, then zeros",
+                            segment -> segment.zeroed(segment.end() - 3, segment.end())),
+                    edit("wrong checksum", segment -> segment.flipped(segment.end() - 1)),
+                    edit(
+                            "only the end of the entry",
+                            segment -> segment.zeroed(segment.last(), segment.last() + 40)));
 
-    static final List<Arguments> TORN_NEW_SEGMENTS = List.of(
-            arguments("empty file", "", 0),
-            arguments("only zeros", "", PREALLOCATED),
-            arguments("partial header", "Raft", 4),
-            arguments("partial header, then zeros", "Raft", PREALLOCATED),
-            arguments("wrong header", "Ra??????", PREALLOCATED),
-            arguments("partial first entry", "RaftLog1\40\b\1", PREALLOCATED));
+    static final List<Arguments> TORN_NEW_SEGMENTS =
+            List.of(
+                    arguments("empty file", "", 0),
+                    arguments("only zeros", "", PREALLOCATED),
+                    arguments("partial header", "Raft", 4),
+                    arguments("partial header, then zeros", "Raft", PREALLOCATED),
+                    arguments("wrong header", "Ra??????", PREALLOCATED),
+                    arguments("partial first entry", "RaftLog1\40\b\1", PREALLOCATED));
 
-    static final List<Arguments> CORRUPT_MIDDLES = List.of(
-            edit("header", segment -> segment.flipped(2)),
-            edit("body", segment -> segment.flipped(segment.previous() + 10)),
-            edit("checksum", segment -> segment.flipped(segment.last() - 1)),
-            edit("zeroed entry", segment -> segment.zeroed(segment.previous(), segment.last())),
-            edit("length beyond the end of the file", segment -> {
-                byte[] bytes = segment.prefix(segment.end());
-                bytes[segment.previous()] = (byte) 0xFF;
-                bytes[segment.previous() + 1] = 0x7F;
-                return bytes;
-            }));
+    static final List<Arguments> CORRUPT_MIDDLES =
+            List.of(
+                    edit("header", segment -> segment.flipped(2)),
+                    edit("body", segment -> segment.flipped(segment.previous() + 10)),
+                    edit("checksum", segment -> segment.flipped(segment.last() - 1)),
+                    edit(
+                            "zeroed entry",
+                            segment -> segment.zeroed(segment.previous(), segment.last())),
+                    edit(
+                            "length beyond the end of the file",
+                            segment -> {
+                                byte[] bytes = segment.prefix(segment.end());
+                                bytes[segment.previous()] = (byte) 0xFF;
+                                bytes[segment.previous() + 1] = 0x7F;
+                                return bytes;
+                            }));
 
     @TempDir static Path template;
     @TempDir Path directory;
@@ -79,8 +100,14 @@ class RaftLogRecoveryIT {
             byte[] bytes = Files.readAllBytes(path);
             var offsets = new ArrayList<>(List.of(8));
             while (offsets.getLast() < bytes.length && bytes[offsets.getLast()] != 0) {
-                var input = CodedInputStream.newInstance(bytes, offsets.getLast(), bytes.length - offsets.getLast());
-                offsets.add(offsets.getLast() + input.readRawVarint32() + input.getTotalBytesRead() + 4);
+                var input =
+                        CodedInputStream.newInstance(
+                                bytes, offsets.getLast(), bytes.length - offsets.getLast());
+                offsets.add(
+                        offsets.getLast()
+                                + input.readRawVarint32()
+                                + input.getTotalBytesRead()
+                                + 4);
             }
             return new Segment(path, offsets, Arrays.copyOf(bytes, PREALLOCATED));
         }
@@ -116,7 +143,8 @@ class RaftLogRecoveryIT {
         /** Closes the segment as Ratis does, and returns its new path. */
         Path finish() throws IOException {
             Files.write(path, prefix(end()));
-            return Files.move(path, path.resolveSibling("log_" + firstIndex() + "-" + (nextIndex() - 1)));
+            return Files.move(
+                    path, path.resolveSibling("log_" + firstIndex() + "-" + (nextIndex() - 1)));
         }
 
         Path successor() {
@@ -166,7 +194,9 @@ class RaftLogRecoveryIT {
     void aTornNewSegmentIsDropped(String kind, String content, int length) throws IOException {
         Segment segment = afterCrash(directory);
         segment.finish();
-        Files.write(segment.successor(), Arrays.copyOf(content.getBytes(StandardCharsets.US_ASCII), length));
+        Files.write(
+                segment.successor(),
+                Arrays.copyOf(content.getBytes(StandardCharsets.US_ASCII), length));
 
         assertStartsWith(KEPT, LAST);
     }
@@ -209,7 +239,8 @@ class RaftLogRecoveryIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("CORRUPT_MIDDLES")
-    void corruptionBeforeTheLastEntryIsAnError(String kind, Function<Segment, byte[]> corrupt) throws IOException {
+    void corruptionBeforeTheLastEntryIsAnError(String kind, Function<Segment, byte[]> corrupt)
+            throws IOException {
         Segment segment = afterCrash(directory);
 
         assertStartFails(segment.path(), corrupt.apply(segment));
@@ -217,7 +248,8 @@ class RaftLogRecoveryIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource({"TORN_ENTRIES", "CORRUPT_MIDDLES"})
-    void corruptionInAClosedSegmentIsAnError(String kind, Function<Segment, byte[]> corrupt) throws IOException {
+    void corruptionInAClosedSegmentIsAnError(String kind, Function<Segment, byte[]> corrupt)
+            throws IOException {
         Segment segment = afterCrash(directory);
 
         assertStartFails(segment.finish(), corrupt.apply(segment));
@@ -235,24 +267,38 @@ class RaftLogRecoveryIT {
         var node = cluster.add("a");
         assertThat(node.read().databases()).containsExactlyInAnyOrder(databases);
 
-        var create = OwnerEntry.newBuilder().setCommand(CommandWire.command(new Command.CreateDatabase("new")));
+        var create =
+                OwnerEntry.newBuilder()
+                        .setCommand(CommandWire.command(new Command.CreateDatabase("new")));
         node.propose(1000, create.build()); // The log already has the low proposal ids.
         node.stop();
         node.start();
-        assertThat(node.read().databases()).contains(databases).contains("new").hasSize(databases.length + 1);
+        assertThat(node.read().databases())
+                .contains(databases)
+                .contains("new")
+                .hasSize(databases.length + 1);
     }
 
     private void assertStartFails(Path file, byte[] content) throws IOException {
         Files.write(file, content);
 
         assertThatThrownBy(() -> cluster.add("a"))
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining(file.toString());
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining(file.toString());
         assertThat(Files.readAllBytes(file)).isEqualTo(content);
     }
 
     private static void awaitDatabases(OwnerCluster.Node node, String... databases) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(node.readLocal()).isNotNull()
-                .satisfies(image -> assertThat(image.databases()).containsExactlyInAnyOrder(databases)));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () ->
+                                assertThat(node.readLocal())
+                                        .isNotNull()
+                                        .satisfies(
+                                                image ->
+                                                        assertThat(image.databases())
+                                                                .containsExactlyInAnyOrder(
+                                                                        databases)));
     }
 
     /** Deletes the snapshot that a clean stop writes and a crash does not. */

@@ -2,6 +2,7 @@ package io.lynse.shard.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -36,6 +37,11 @@ import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
+
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.unit.DataSize;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -47,9 +53,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.springframework.util.unit.DataSize;
 
 /** A shard's engine and gRPC listener on a free port, with a client for it. */
 final class RunningShard implements AutoCloseable {
@@ -58,15 +61,18 @@ final class RunningShard implements AutoCloseable {
     static final String GROUP = "sg0";
 
     static {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1)); // applies to all tests that use this class
+        // Applies to all tests that use this class.
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
     }
 
     final Engine engine;
     final NodeMembership membership;
     final MemberDriver member;
     final MetadataOwner owner;
+
     /** The heap budget. All requests of these tests are small enough to be on the heap. */
     final MemoryBudget budget;
+
     final GrpcServer server;
     final ManagedChannel channel;
     private final @Nullable String sentKey;
@@ -81,36 +87,79 @@ final class RunningShard implements AutoCloseable {
      * @param keys the keys that the node accepts
      * @param sentKey the key that the client sends, or null
      */
-    static RunningShard open(Path directory, ApiKeys keys, @Nullable String sentKey) throws IOException {
-        return new RunningShard(directory, keys, sentKey, new GrpcSettings(true, 0, null), DataSize.ofMegabytes(64));
+    static RunningShard open(Path directory, ApiKeys keys, @Nullable String sentKey)
+            throws IOException {
+        return new RunningShard(
+                directory,
+                keys,
+                sentKey,
+                new GrpcSettings(true, 0, null),
+                DataSize.ofMegabytes(64));
     }
 
-    RunningShard(Path directory, ApiKeys keys, @Nullable String sentKey, GrpcSettings settings, DataSize requests) throws IOException {
+    RunningShard(
+            Path directory,
+            ApiKeys keys,
+            @Nullable String sentKey,
+            GrpcSettings settings,
+            DataSize requests)
+            throws IOException {
         this.sentKey = sentKey;
         engine = Engine.open(EngineSettings.of(directory));
-        membership = NodeMembership.open(engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
-        var rebuild = new ReplicaRebuild(
-                engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), new GrpcSnapshotSources(engine.nodeId(), NodeChannels.factory(keys.own(), Tls.NONE)),
-                new HybridClock(System::currentTimeMillis));
-        member = MemberDriver.start(
-                engine.storage(), membership, rebuild, new GrpcPeers(NodeChannels.factory(keys.own(), Tls.NONE)), new GrpcGroupMetadata(NodeChannels.factory(keys.own(), Tls.NONE)), MemberDriver.SETTINGS,
-                System::nanoTime);
-        owner = MetadataOwner.start(directory.resolve("metadata"), engine.nodeId(), OwnerSettings.DEFAULT, NodeChannels.factory(keys.own(), Tls.NONE));
+        membership =
+                NodeMembership.open(
+                        engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
+        var rebuild =
+                new ReplicaRebuild(
+                        engine.storage(),
+                        new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
+                        new GrpcSnapshotSources(
+                                engine.nodeId(), NodeChannels.factory(keys.own(), Tls.NONE)),
+                        new HybridClock(System::currentTimeMillis));
+        member =
+                MemberDriver.start(
+                        engine.storage(),
+                        membership,
+                        rebuild,
+                        new GrpcPeers(NodeChannels.factory(keys.own(), Tls.NONE)),
+                        new GrpcGroupMetadata(NodeChannels.factory(keys.own(), Tls.NONE)),
+                        MemberDriver.SETTINGS,
+                        System::nanoTime);
+        owner =
+                MetadataOwner.start(
+                        directory.resolve("metadata"),
+                        engine.nodeId(),
+                        OwnerSettings.DEFAULT,
+                        NodeChannels.factory(keys.own(), Tls.NONE));
         budget = new MemoryBudget("on the heap", requests.toBytes());
-        server = GrpcServer.start(engine, membership, member, owner, () -> new RequestMemory(budget, budget), settings,
-                CatchUpSettings.DEFAULT, new Credentials(keys, Tls.NONE), "test", new InetSocketAddress("127.0.0.1", 0));
+        server =
+                GrpcServer.start(
+                        engine,
+                        membership,
+                        member,
+                        owner,
+                        () -> new RequestMemory(budget, budget),
+                        settings,
+                        CatchUpSettings.DEFAULT,
+                        new Credentials(keys, Tls.NONE),
+                        "test",
+                        new InetSocketAddress("127.0.0.1", 0));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     }
 
     Channel authenticatedChannel() {
         if (sentKey == null) return channel;
         var headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + sentKey);
-        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+        headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + sentKey);
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     ShardGrpc.ShardBlockingStub stub() {
-        return ShardGrpc.newBlockingStub(authenticatedChannel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        return ShardGrpc.newBlockingStub(authenticatedChannel())
+                .withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
     ShardGrpc.ShardStub async() {
@@ -122,7 +171,9 @@ final class RunningShard implements AutoCloseable {
         return probe(view(epoch, epoch));
     }
 
-    /** A coordinator probes a restarted member with the current view before it promotes the member. */
+    /**
+     * A coordinator probes a restarted member with the current view before it promotes the member.
+     */
     void promoteAfterRestart(long epoch) {
         probe(view(epoch - 1, epoch - 1));
         promote(epoch);
@@ -161,7 +212,12 @@ final class RunningShard implements AutoCloseable {
     }
 
     static WriteHeader header(long epoch, int type, int version, long bytes) {
-        return WriteHeader.newBuilder().setFence(fence(epoch)).setEntryType(type).setEntryVersion(version).setEntryBytes(bytes).build();
+        return WriteHeader.newBuilder()
+                .setFence(fence(epoch))
+                .setEntryType(type)
+                .setEntryVersion(version)
+                .setEntryBytes(bytes)
+                .build();
     }
 
     /**
@@ -170,11 +226,16 @@ final class RunningShard implements AutoCloseable {
      * @throws io.grpc.StatusRuntimeException the node's error
      */
     WriteReply write(@Nullable WriteHeader header, List<ByteString> data) {
-        return write(out -> {
-            if (header != null) out.onNext(WriteChunk.newBuilder().setHeader(header).build());
-            for (ByteString part : data) out.onNext(WriteChunk.newBuilder().setData(part).build());
-            out.onCompleted();
-        });
+        return write(
+                out -> {
+                    if (header != null) {
+                        out.onNext(WriteChunk.newBuilder().setHeader(header).build());
+                    }
+                    for (ByteString part : data) {
+                        out.onNext(WriteChunk.newBuilder().setData(part).build());
+                    }
+                    out.onCompleted();
+                });
     }
 
     WriteReply write(Consumer<StreamObserver<WriteChunk>> sender) {
@@ -186,20 +247,25 @@ final class RunningShard implements AutoCloseable {
     /** Concatenates the chunks of a response. */
     static ByteString join(Iterator<Chunk> chunks) {
         var bytes = ByteString.newOutput();
-        chunks.forEachRemaining(chunk -> {
-            if (chunk.getData().size() > 1 << 20) throw new AssertionError("a chunk of " + chunk.getData().size() + " bytes");
-            try {
-                chunk.getData().writeTo(bytes);
-            } catch (IOException impossible) {
-                throw new AssertionError(impossible);
-            }
-        });
+        chunks.forEachRemaining(
+                chunk -> {
+                    if (chunk.getData().size() > 1 << 20) {
+                        throw new AssertionError("a chunk of " + chunk.getData().size() + " bytes");
+                    }
+                    try {
+                        chunk.getData().writeTo(bytes);
+                    } catch (IOException impossible) {
+                        throw new AssertionError(impossible);
+                    }
+                });
         return bytes.toByteString();
     }
 
     static List<ByteString> chunks(ByteString bytes) {
         var chunks = new ArrayList<ByteString>();
-        for (int from = 0; from < bytes.size(); from += 1 << 20) chunks.add(bytes.substring(from, Math.min(bytes.size(), from + (1 << 20))));
+        for (int from = 0; from < bytes.size(); from += 1 << 20) {
+            chunks.add(bytes.substring(from, Math.min(bytes.size(), from + (1 << 20))));
+        }
         return chunks;
     }
 

@@ -30,6 +30,12 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,20 +43,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Transfers a snapshot between two nodes over a real channel. The source is the primary in epoch 4 and has an API key. */
+/**
+ * Transfers a snapshot between two nodes over a real channel. The source is the primary in epoch 4
+ * and has an API key.
+ */
 class SnapshotServiceIT {
 
     private static final CollectionId COLLECTION = new CollectionId(7);
     private static final int DIMENSION = 512;
     private static final String KEY = "key of the cluster";
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private RunningShard shard;
     private Engine receiver;
@@ -60,9 +64,19 @@ class SnapshotServiceIT {
     void start() throws IOException {
         shard = RunningShard.open(temporary.resolve("giver"), ApiKeys.of(KEY), KEY);
         shard.promote(4);
-        shard.write(4, EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("docs").build());
-        shard.write(4, EntryType.CREATE_COLLECTION, CreateCollection.newBuilder()
-                .setCollectionId(COLLECTION.value()).setDatabase("docs").setCollection("articles").setDimension(DIMENSION).build());
+        shard.write(
+                4,
+                EntryType.CREATE_DATABASE,
+                CreateDatabase.newBuilder().setDatabase("docs").build());
+        shard.write(
+                4,
+                EntryType.CREATE_COLLECTION,
+                CreateCollection.newBuilder()
+                        .setCollectionId(COLLECTION.value())
+                        .setDatabase("docs")
+                        .setCollection("articles")
+                        .setDimension(DIMENSION)
+                        .build());
         for (int batch = 0; batch < 4; batch++) write(1 + batch * 400, 400);
         receiver = Engine.open(EngineSettings.of(temporary.resolve("taker")));
         sources = new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(KEY, Tls.NONE));
@@ -78,12 +92,23 @@ class SnapshotServiceIT {
     private void write(int from, int count) {
         var vectors = new float[count][DIMENSION];
         for (int row = 0; row < count; row++) vectors[row][row % DIMENSION] = from;
-        var batch = new RowBatch(WriteKind.ADD, Vectors.of(vectors), Ids.range(from, count), FieldBlock.NONE);
-        shard.write(4, EntryType.WRITE_ROWS, Wire.writeRows(COLLECTION, batch, from, ByteBuffer.allocate(16).putLong(0, from).array()));
+        var batch =
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(vectors),
+                        Ids.range(from, count),
+                        FieldBlock.NONE);
+        shard.write(
+                4,
+                EntryType.WRITE_ROWS,
+                Wire.writeRows(
+                        COLLECTION, batch, from, ByteBuffer.allocate(16).putLong(0, from).array()));
     }
 
     private RemoteSnapshotSource source(long epoch) {
-        return sources.at("127.0.0.1:" + shard.server.port(), new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(epoch)));
+        return sources.at(
+                "127.0.0.1:" + shard.server.port(),
+                new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(epoch)));
     }
 
     private static Rows rows(Engine engine) {
@@ -105,7 +130,9 @@ class SnapshotServiceIT {
             var fetched = new CompletableFuture<SnapshotContents>();
             catchUp.fetch(source(4), 1, fetched::complete);
             SnapshotContents contents = fetched.get(60, TimeUnit.SECONDS);
-            assertThat(catchUp.progress().bytesDone()).isEqualTo(catchUp.progress().bytesTotal()).isGreaterThan(1600 * DIMENSION * 4);
+            assertThat(catchUp.progress().bytesDone())
+                    .isEqualTo(catchUp.progress().bytesTotal())
+                    .isGreaterThan(1600 * DIMENSION * 4);
             catchUp.install(1);
             assertThat(contents.applied()).isEqualTo(shard.engine.appliedLsn());
         }
@@ -123,11 +150,15 @@ class SnapshotServiceIT {
         }
         assertThat(files.get(largest).bytes()).isGreaterThan(2 << 20);
         var next = new AtomicLong(100);
-        source(4).fetch(lease.id(), List.of(new MissingRange(largest, 100, 2 << 20)), (_, offset, chunk) -> {
-            assertThat(offset).isEqualTo(next.get());
-            assertThat(chunk.remaining()).isBetween(1, 1 << 20);
-            next.addAndGet(chunk.remaining());
-        });
+        source(4)
+                .fetch(
+                        lease.id(),
+                        List.of(new MissingRange(largest, 100, 2 << 20)),
+                        (_, offset, chunk) -> {
+                            assertThat(offset).isEqualTo(next.get());
+                            assertThat(chunk.remaining()).isBetween(1, 1 << 20);
+                            next.addAndGet(chunk.remaining());
+                        });
         assertThat(next.get()).isEqualTo(100 + (2 << 20));
     }
 
@@ -136,27 +167,88 @@ class SnapshotServiceIT {
         RemoteSnapshotSource.Lease lease = source(4).acquireLease(false);
         long catalog = lease.manifest().files().getFirst().bytes();
         RemoteSnapshotSource.ChunkConsumer none = (_, _, _) -> {};
-        assertThat(errorOf(() -> source(4).fetch("another", List.of(new MissingRange(0, 0, 1)), none))).isInstanceOf(LynseError.NotFound.class);
-        assertThat(errorOf(() -> source(4).fetch(lease.id(), List.of(new MissingRange(1_000_000, 0, 1)), none)))
-                .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> assertThat(error.field()).isEqualTo("file"));
-        assertThat(errorOf(() -> source(4).fetch(lease.id(), List.of(new MissingRange(0, catalog + 1, 1)), none)))
-                .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> assertThat(error.field()).isEqualTo("offset"));
-        assertThat(errorOf(() -> source(4).fetch(lease.id(), List.of(new MissingRange(0, 0, catalog + 1)), none)))
-                .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> assertThat(error.field()).isEqualTo("bytes"));
-        assertThat(errorOf(() -> source(4).fetch(lease.id(), List.of(new MissingRange(0, 0, SnapshotFetch.BYTES_PER_CALL_MAX + 1)), none)))
-                .isInstanceOfSatisfying(LynseError.InvalidArgument.class, error -> assertThat(error.field()).isEqualTo("wanted"));
+        assertThat(
+                        errorOf(
+                                () ->
+                                        source(4)
+                                                .fetch(
+                                                        "another",
+                                                        List.of(new MissingRange(0, 0, 1)),
+                                                        none)))
+                .isInstanceOf(LynseError.NotFound.class);
+        assertThat(
+                        errorOf(
+                                () ->
+                                        source(4)
+                                                .fetch(
+                                                        lease.id(),
+                                                        List.of(new MissingRange(1_000_000, 0, 1)),
+                                                        none)))
+                .isInstanceOfSatisfying(
+                        LynseError.InvalidArgument.class,
+                        error -> assertThat(error.field()).isEqualTo("file"));
+        assertThat(
+                        errorOf(
+                                () ->
+                                        source(4)
+                                                .fetch(
+                                                        lease.id(),
+                                                        List.of(
+                                                                new MissingRange(
+                                                                        0, catalog + 1, 1)),
+                                                        none)))
+                .isInstanceOfSatisfying(
+                        LynseError.InvalidArgument.class,
+                        error -> assertThat(error.field()).isEqualTo("offset"));
+        assertThat(
+                        errorOf(
+                                () ->
+                                        source(4)
+                                                .fetch(
+                                                        lease.id(),
+                                                        List.of(
+                                                                new MissingRange(
+                                                                        0, 0, catalog + 1)),
+                                                        none)))
+                .isInstanceOfSatisfying(
+                        LynseError.InvalidArgument.class,
+                        error -> assertThat(error.field()).isEqualTo("bytes"));
+        assertThat(
+                        errorOf(
+                                () ->
+                                        source(4)
+                                                .fetch(
+                                                        lease.id(),
+                                                        List.of(
+                                                                new MissingRange(
+                                                                        0,
+                                                                        0,
+                                                                        SnapshotFetch
+                                                                                        .BYTES_PER_CALL_MAX
+                                                                                + 1)),
+                                                        none)))
+                .isInstanceOfSatisfying(
+                        LynseError.InvalidArgument.class,
+                        error -> assertThat(error.field()).isEqualTo("wanted"));
     }
 
     @Test
     void rejectsOldEpoch() {
-        assertThat(errorOf(() -> source(3).acquireLease(false))).isInstanceOf(LynseError.StaleEpoch.class);
+        assertThat(errorOf(() -> source(3).acquireLease(false)))
+                .isInstanceOf(LynseError.StaleEpoch.class);
     }
 
     @Test
     void requiresApiKey() {
-        try (var keyless = new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(null, Tls.NONE))) {
+        try (var keyless =
+                new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(null, Tls.NONE))) {
             var fence = new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(4));
-            assertThat(errorOf(() -> keyless.at("127.0.0.1:" + shard.server.port(), fence).acquireLease(false))).isInstanceOf(LynseError.Unauthorized.class);
+            assertThat(
+                            errorOf(
+                                    () ->
+                                            keyless.at("127.0.0.1:" + shard.server.port(), fence)
+                                                    .acquireLease(false)))
+                    .isInstanceOf(LynseError.Unauthorized.class);
         }
     }
 
@@ -166,12 +258,15 @@ class SnapshotServiceIT {
         source(4).renewLease(lease.id());
         assertThat(source(4).acquireLease(false).id()).isEqualTo(lease.id());
         source(4).releaseLease(lease.id());
-        assertThat(errorOf(() -> source(4).renewLease(lease.id()))).isInstanceOf(LynseError.NotFound.class);
+        assertThat(errorOf(() -> source(4).renewLease(lease.id())))
+                .isInstanceOf(LynseError.NotFound.class);
     }
 
     @Test
     void reportsUnreachableSource() {
         var fence = new Fence(new ShardGroupId(RunningShard.GROUP), new Epoch(4));
-        assertThatThrownBy(() -> sources.at("127.0.0.1:1", fence).acquireLease(false)).isInstanceOf(LynseException.class).hasMessageContaining("is not responding");
+        assertThatThrownBy(() -> sources.at("127.0.0.1:1", fence).acquireLease(false))
+                .isInstanceOf(LynseException.class)
+                .hasMessageContaining("is not responding");
     }
 }

@@ -8,13 +8,15 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Test;
 
 class LeaseGateTest {
 
@@ -67,7 +69,11 @@ class LeaseGateTest {
         var running = new CompletableFuture<String>();
         change(FIRST, running);
         assertThatThrownBy(() -> gate.awaitReadable(NEXT, inSeconds(0)))
-                .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class));
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
         Thread reader = Thread.ofVirtual().start(() -> gate.awaitReadable(NEXT, inSeconds(60)));
         assertConflict(() -> change(FIRST, done()));
         running.completeExceptionally(new IllegalStateException("rejected"));
@@ -79,12 +85,26 @@ class LeaseGateTest {
     @Test
     void readWaitsForChangeWithUnknownOutcome() {
         last.set(8);
-        assertThatThrownBy(() -> change(FIRST, CompletableFuture.failedFuture(new LynseException(new LynseError.OutcomeUnknown("late")))).join())
+        assertThatThrownBy(
+                        () ->
+                                change(
+                                                FIRST,
+                                                CompletableFuture.failedFuture(
+                                                        new LynseException(
+                                                                new LynseError.OutcomeUnknown(
+                                                                        "late"))))
+                                        .join())
                 .hasCauseInstanceOf(LynseException.class);
         assertThatThrownBy(() -> gate.awaitReadable(NEXT, inSeconds(0)))
-                .isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Unavailable.class))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error())
+                                        .isInstanceOf(LynseError.Unavailable.class))
                 .hasMessageContaining("up to LSN 8");
-        assertThat(change(NEXT, done())).as("a change follows it in the log and need not wait").isCompleted();
+        assertThat(change(NEXT, done()))
+                .as("a change follows it in the log and need not wait")
+                .isCompleted();
         var reader = CompletableFuture.runAsync(() -> gate.awaitReadable(NEXT, inSeconds(60)));
         applied.set(8);
         reader.join();
@@ -94,7 +114,8 @@ class LeaseGateTest {
     @Test
     void readDoesNotWaitForLaterEntries() {
         var end = new AtomicLong(7);
-        new LeaseGate(new FakeProgress(end::incrementAndGet, () -> end.get() < 10 ? 7 : 8)).awaitReadable(NEXT, inSeconds(60));
+        new LeaseGate(new FakeProgress(end::incrementAndGet, () -> end.get() < 10 ? 7 : 8))
+                .awaitReadable(NEXT, inSeconds(60));
         assertThat(end).hasValueLessThan(20);
     }
 
@@ -102,15 +123,22 @@ class LeaseGateTest {
     @Test
     void readDoesNotWaitForTruncatedEntries() {
         var calls = new AtomicInteger();
-        new LeaseGate(new FakeProgress(() -> calls.getAndIncrement() == 0 ? 8 : 7, applied::get)).awaitReadable(NEXT, inSeconds(60));
+        new LeaseGate(new FakeProgress(() -> calls.getAndIncrement() == 0 ? 8 : 7, applied::get))
+                .awaitReadable(NEXT, inSeconds(60));
         assertThat(calls).hasValue(2);
     }
 
     @Test
     void changeThatFailsToStartDoesNotBlockNewLease() {
-        assertThatThrownBy(() -> gate.runChange(FIRST, inSeconds(0), () -> {
-            throw new IllegalStateException("failed to start");
-        })).hasMessage("failed to start");
+        assertThatThrownBy(
+                        () ->
+                                gate.runChange(
+                                        FIRST,
+                                        inSeconds(0),
+                                        () -> {
+                                            throw new IllegalStateException("failed to start");
+                                        }))
+                .hasMessage("failed to start");
         gate.awaitReadable(NEXT, inSeconds(0));
     }
 
@@ -122,10 +150,13 @@ class LeaseGateTest {
     }
 
     private CompletableFuture<String> change(LeaseEpoch lease, CompletableFuture<String> change) {
-        return gate.runChange(lease, inSeconds(0), () -> {
-            started.incrementAndGet();
-            return change;
-        });
+        return gate.runChange(
+                lease,
+                inSeconds(0),
+                () -> {
+                    started.incrementAndGet();
+                    return change;
+                });
     }
 
     private static CompletableFuture<String> done() {
@@ -137,7 +168,11 @@ class LeaseGateTest {
     }
 
     private static void assertConflict(ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(LynseException.class, failed -> assertThat(failed.error()).isInstanceOf(LynseError.Conflict.class))
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error()).isInstanceOf(LynseError.Conflict.class))
                 .hasMessageContaining("lease 5 was superseded by lease 6");
     }
 }

@@ -9,27 +9,32 @@ import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.membership.GroupView.Member;
 import io.lynse.shard.membership.GroupView.Replica;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class NodeMembershipIT {
 
     static final NodeId ME = new NodeId("me");
     static final ShardGroupId SG0 = new ShardGroupId("sg0");
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void persistsStateTransitions() throws IOException {
         NodeMembership node = open();
         node.transitionTo(member(new Epoch(5)));
-        assertThat(onDisk()).isEqualTo(member(new Epoch(5)).persistent()).isEqualTo(node.state().persistent());
-        assertThat(open().state()).as("a restart keeps the assignment but leads no epoch").isEqualTo(RuntimeState.started(ME, node.state().persistent()));
+        assertThat(onDisk())
+                .isEqualTo(member(new Epoch(5)).persistent())
+                .isEqualTo(node.state().persistent());
+        assertThat(open().state())
+                .as("a restart keeps the assignment but leads no epoch")
+                .isEqualTo(RuntimeState.started(ME, node.state().persistent()));
     }
 
     @Test
@@ -37,16 +42,19 @@ class NodeMembershipIT {
         NodeMembership node = open();
         assertThat(node.<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
         node.transitionTo(member(new Epoch(5)));
-        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch)).hasMessageContaining("http://door");
+        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch))
+                .hasMessageContaining("http://door");
         NodeMembership restarted = open();
-        assertThatThrownBy(() -> restarted.appendStandalone(epoch -> epoch)).hasMessageContaining("http://door");
+        assertThatThrownBy(() -> restarted.appendStandalone(epoch -> epoch))
+                .hasMessageContaining("http://door");
     }
 
     @Test
     void rejectsStandaloneAppendWhileJoining() throws IOException {
         NodeMembership node = open();
         node.beginJoining();
-        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch)).hasMessageContaining("joining");
+        assertThatThrownBy(() -> node.appendStandalone(epoch -> epoch))
+                .hasMessageContaining("joining");
         node.abortJoining();
         assertThat(node.<Epoch>appendStandalone(epoch -> epoch)).isEqualTo(new Epoch(1));
     }
@@ -66,16 +74,22 @@ class NodeMembershipIT {
             byte[] corrupt = intact.clone();
             corrupt[at] ^= 1;
             Files.write(file, corrupt);
-            assertThatThrownBy(this::open).as("byte %d", at).isInstanceOf(IOException.class).hasMessageContaining(file.toString());
+            assertThatThrownBy(this::open)
+                    .as("byte %d", at)
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining(file.toString());
         }
         Files.write(file, java.util.Arrays.copyOf(intact, intact.length - 1));
-        assertThatThrownBy(this::open).isInstanceOf(IOException.class).hasMessageContaining(file.toString());
+        assertThatThrownBy(this::open)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(file.toString());
     }
 
     @Test
     void missingFileFailsOpenIfLogHasEntries() {
         assertThatThrownBy(() -> NodeMembership.open(directory, ME, true))
-                .isInstanceOf(IOException.class).hasMessageContaining("membership is missing");
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("membership is missing");
     }
 
     private NodeMembership open() throws IOException {
@@ -91,11 +105,24 @@ class NodeMembershipIT {
     }
 
     private static RuntimeState member(Epoch led) {
-        return new RuntimeState(ME, new PersistentState(new PersistentState.Assignment(view(led.value(), 10), "http://me"), led, led), led);
+        return new RuntimeState(
+                ME,
+                new PersistentState(
+                        new PersistentState.Assignment(view(led.value(), 10), "http://me"),
+                        led,
+                        led),
+                led);
     }
 
     private static GroupView view(long epoch, long metaEpoch) {
-        return new GroupView("c", SG0, new Epoch(epoch), metaEpoch, 3, new Member("http://me", ME),
-                List.of(new Replica(new Member("http://you", null), ReplicaState.STALE)), "http://door");
+        return new GroupView(
+                "c",
+                SG0,
+                new Epoch(epoch),
+                metaEpoch,
+                3,
+                new Member("http://me", ME),
+                List.of(new Replica(new Member("http://you", null), ReplicaState.STALE)),
+                "http://door");
     }
 }

@@ -3,11 +3,13 @@ package io.lynse.shard.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.shard.metadata.RaftSegment.Tail;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.Test;
 
 class RaftSegmentTest {
 
@@ -21,7 +23,8 @@ class RaftSegmentTest {
     @Test
     void anIntactSegmentMayEndWithZeros() {
         assertThat(RaftSegment.scan(segment())).isEqualTo(new RaftSegment(3, END, Tail.EMPTY));
-        assertThat(RaftSegment.scan(Arrays.copyOf(segment(), END))).isEqualTo(new RaftSegment(3, END, Tail.EMPTY));
+        assertThat(RaftSegment.scan(Arrays.copyOf(segment(), END)))
+                .isEqualTo(new RaftSegment(3, END, Tail.EMPTY));
         assertThat(RaftSegment.scan(new byte[0])).isEqualTo(new RaftSegment(0, 0, Tail.EMPTY));
         assertThat(RaftSegment.scan(new byte[100])).isEqualTo(new RaftSegment(0, 0, Tail.EMPTY));
     }
@@ -44,7 +47,9 @@ class RaftSegmentTest {
 
     @Test
     void everyPrefixOfTheHeaderIsTorn() {
-        for (int written = 1; written < HEADER_BYTES; written++) assertTorn(Arrays.copyOf(segment(), written), 0, 0);
+        for (int written = 1; written < HEADER_BYTES; written++) {
+            assertTorn(Arrays.copyOf(segment(), written), 0, 0);
+        }
     }
 
     @Test
@@ -68,18 +73,23 @@ class RaftSegmentTest {
     void zerosBeforeAValidEntryAreCorrupt() {
         byte[] file = segment();
         Arrays.fill(file, HEADER_BYTES + ENTRY_BYTES, LAST_ENTRY, (byte) 0);
-        assertThat(RaftSegment.scan(file)).isEqualTo(new RaftSegment(1, HEADER_BYTES + ENTRY_BYTES, Tail.CORRUPT));
+        assertThat(RaftSegment.scan(file))
+                .isEqualTo(new RaftSegment(1, HEADER_BYTES + ENTRY_BYTES, Tail.CORRUPT));
     }
 
     private static void assertTorn(byte[] file, int entries, int validBytes) {
         var expected = new RaftSegment(entries, validBytes, Tail.TORN);
         assertThat(RaftSegment.scan(file)).as("%d bytes", file.length).isEqualTo(expected);
-        assertThat(RaftSegment.scan(Arrays.copyOf(file, PREALLOCATED))).as("followed by zeros").isEqualTo(expected);
+        assertThat(RaftSegment.scan(Arrays.copyOf(file, PREALLOCATED)))
+                .as("followed by zeros")
+                .isEqualTo(expected);
     }
 
     /** Returns a preallocated segment of three entries. */
     private static byte[] segment() {
-        var file = ByteBuffer.allocate(PREALLOCATED).put("RaftLog1".getBytes(StandardCharsets.US_ASCII));
+        var file =
+                ByteBuffer.allocate(PREALLOCATED)
+                        .put("RaftLog1".getBytes(StandardCharsets.US_ASCII));
         for (int entry = 1; entry <= 3; entry++) {
             int start = file.position();
             file.put((byte) (BODY_BYTES | 0x80)).put((byte) (BODY_BYTES >> 7)).put((byte) 0x08);

@@ -3,6 +3,7 @@ package io.lynse.shard.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.metadata.MemberImage;
@@ -40,6 +41,12 @@ import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.MemberMessage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,12 +56,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a member that finds a corrupt collection, as the primary, as a restarted primary, and as a replica. */
+/**
+ * Tests a member that finds a corrupt collection, as the primary, as a restarted primary, and as a
+ * replica.
+ */
 class CorruptCollectionTest {
 
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
@@ -63,13 +69,14 @@ class CorruptCollectionTest {
     private static final MemberImage OTHER = new MemberImage("http://b:7638", new NodeId("b"));
     private static final int TICKS_PER_COLLECTION_CHECK = 20;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private final AtomicLong nanos = new AtomicLong();
-    private final MemberLoop loop = new MemberLoop(nanos::get); // not started; the test thread acts as the loop thread
+    // Not started; the test thread acts as the loop thread.
+    private final MemberLoop loop = new MemberLoop(nanos::get);
     private Engine engine;
     private ReplicaRebuild rebuild;
+
     @SuppressWarnings("NullAway.Init") // every test calls start first
     private RunningMember member;
 
@@ -77,18 +84,41 @@ class CorruptCollectionTest {
     void corruptCollection() throws IOException {
         EngineSettings settings = EngineSettings.of(directory).withWarmUp(false);
         try (Engine intact = Engine.open(settings)) {
-            submit(intact, EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build());
-            submit(intact, EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setCollectionId(1).setDatabase("db").setCollection("c").build());
-            var rows = new RowBatch(WriteKind.ADD, Vectors.of(new float[] {1, 0}, new float[] {0, 2}), Ids.of(1, 2), FieldBlock.NONE);
-            submit(intact, EntryType.WRITE_ROWS, Wire.writeRows(new CollectionId(1), rows, 1, new byte[16]));
+            submit(
+                    intact,
+                    EntryType.CREATE_DATABASE,
+                    CreateDatabase.newBuilder().setDatabase("db").build());
+            submit(
+                    intact,
+                    EntryType.CREATE_COLLECTION,
+                    CreateCollection.newBuilder()
+                            .setCollectionId(1)
+                            .setDatabase("db")
+                            .setCollection("c")
+                            .build());
+            var rows =
+                    new RowBatch(
+                            WriteKind.ADD,
+                            Vectors.of(new float[] {1, 0}, new float[] {0, 2}),
+                            Ids.of(1, 2),
+                            FieldBlock.NONE);
+            submit(
+                    intact,
+                    EntryType.WRITE_ROWS,
+                    Wire.writeRows(new CollectionId(1), rows, 1, new byte[16]));
         }
         corruptCommitFile(directory.resolve("collections").resolve("1"));
         engine = Engine.open(settings);
         assertThat(engine.health().corruptCollections()).hasSize(1);
         engine.log().setCommitRule(new CommitRule.WhenReplicated());
-        rebuild = new ReplicaRebuild(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
-            throw new AssertionError("Unexpected snapshot fetch");
-        }, new HybridClock(System::currentTimeMillis));
+        rebuild =
+                new ReplicaRebuild(
+                        engine.storage(),
+                        new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
+                        (_, _) -> {
+                            throw new AssertionError("Unexpected snapshot fetch");
+                        },
+                        new HybridClock(System::currentTimeMillis));
     }
 
     @AfterEach
@@ -105,7 +135,8 @@ class CorruptCollectionTest {
         promote();
         var fence = new Fence(GROUP, new Epoch(2));
         Lsn last = engine.lastLsn();
-        member.onMessage(OTHER, new Report(fence, 1, new EpochHistory(engine.log().epochs()), last));
+        member.onMessage(
+                OTHER, new Report(fence, 1, new EpochHistory(engine.log().epochs()), last));
         member.onMessage(OTHER, new Ack(fence, 1, last, last.next(), 0));
         runCollectionCheck();
         assertThat(member.report().leads()).isTrue();
@@ -137,7 +168,9 @@ class CorruptCollectionTest {
         assertThat(member.report().problem()).contains("db/c");
         member.onMessage(OTHER, new Hello(new Fence(GROUP, E1), 1, self()));
         runCollectionCheck();
-        assertThat(engine.storage().abandonment()).extracting(RebuildMarker::state).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(engine.storage().abandonment())
+                .extracting(RebuildMarker::state)
+                .isEqualTo(DataIntegrity.DAMAGED);
     }
 
     /** The new primary may fail before it ever contacts this node. */
@@ -150,10 +183,14 @@ class CorruptCollectionTest {
         assertThat(engine.storage().abandonment()).isNull();
         member.onMessage(OTHER, new Hello(new Fence(GROUP, new Epoch(2)), 1, self()));
         runCollectionCheck();
-        assertThat(engine.storage().abandonment()).extracting(RebuildMarker::state).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(engine.storage().abandonment())
+                .extracting(RebuildMarker::state)
+                .isEqualTo(DataIntegrity.DAMAGED);
     }
 
-    /** A coordinator probes a restarted member with the current view before it promotes the member. */
+    /**
+     * A coordinator probes a restarted member with the current view before it promotes the member.
+     */
     private void promote() {
         assertThat(member.onView(view(1, self(), OTHER), URI)).isEmpty();
         assertThat(member.onView(view(2, self(), OTHER), URI)).isEmpty();
@@ -172,11 +209,29 @@ class CorruptCollectionTest {
      */
     private void start(GroupView known, Epoch led) throws IOException {
         ReplicatedLog log = engine.log();
-        var found = new MemberLog.Recovered(log.firstLsn(), new EpochHistory(log.epochs()), log.appliedLsn(), Map.of(), Map.of());
-        var persisted = new PersistentState(new PersistentState.Assignment(known, URI), known.primaryEpoch(), led);
-        var core = new MemberCore(MemberDriver.SETTINGS, engine.nodeId(), persisted, found, nanos.get());
+        var found =
+                new MemberLog.Recovered(
+                        log.firstLsn(),
+                        new EpochHistory(log.epochs()),
+                        log.appliedLsn(),
+                        Map.of(),
+                        Map.of());
+        var persisted =
+                new PersistentState(
+                        new PersistentState.Assignment(known, URI), known.primaryEpoch(), led);
+        var core =
+                new MemberCore(
+                        MemberDriver.SETTINGS, engine.nodeId(), persisted, found, nanos.get());
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        member = new RunningMember(core, loop, membership, new LocalStorageState(engine.storage(), rebuild), (_, _, _) -> new BusyConnection(), (_, _, _) -> new CompletableFuture<>(), nanos::get);
+        member =
+                new RunningMember(
+                        core,
+                        loop,
+                        membership,
+                        new LocalStorageState(engine.storage(), rebuild),
+                        (_, _, _) -> new BusyConnection(),
+                        (_, _, _) -> new CompletableFuture<>(),
+                        nanos::get);
     }
 
     private void runCollectionCheck() {
@@ -188,18 +243,32 @@ class CorruptCollectionTest {
     }
 
     private static GroupView view(long epoch, MemberImage primary, MemberImage active) {
-        var replica = new GroupView.Replica(new GroupView.Member(active.uri(), active.nodeId()), ReplicaState.ACTIVE);
-        return new GroupView("cluster", GROUP, new Epoch(epoch), epoch, 1, new GroupView.Member(primary.uri(), primary.nodeId()), List.of(replica), "");
+        var replica =
+                new GroupView.Replica(
+                        new GroupView.Member(active.uri(), active.nodeId()), ReplicaState.ACTIVE);
+        return new GroupView(
+                "cluster",
+                GROUP,
+                new Epoch(epoch),
+                epoch,
+                1,
+                new GroupView.Member(primary.uri(), primary.nodeId()),
+                List.of(replica),
+                "");
     }
 
     private static void submit(Engine engine, EntryType type, MessageLite message) {
-        engine.submit(E1, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer()).join();
+        engine.submit(E1, type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer())
+                .join();
     }
 
     private static void corruptCommitFile(Path collection) throws IOException {
         Path commit;
         try (Stream<Path> files = Files.list(collection)) {
-            commit = files.filter(file -> file.getFileName().toString().startsWith("segments_")).findFirst().orElseThrow();
+            commit =
+                    files.filter(file -> file.getFileName().toString().startsWith("segments_"))
+                            .findFirst()
+                            .orElseThrow();
         }
         byte[] bytes = Files.readAllBytes(commit);
         bytes[bytes.length / 2] ^= 0x10;

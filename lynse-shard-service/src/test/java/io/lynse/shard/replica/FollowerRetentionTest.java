@@ -9,10 +9,12 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.log.RetainedRange;
 import io.lynse.storage.log.RetentionClaim;
-import java.nio.file.Path;
-import java.util.List;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
 
 /** Tests for which followers a primary's real log retains entries. */
 class FollowerRetentionTest {
@@ -20,8 +22,7 @@ class FollowerRetentionTest {
     private static final NodeId LEFT = new NodeId("left");
     private static final NodeId STAYED = new NodeId("stayed");
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     /** Nothing else would release the entries, because an epoch can last for weeks. */
     @Test
@@ -32,16 +33,23 @@ class FollowerRetentionTest {
             var stayed = new MemberImage("http://stayed:1", STAYED);
             followers.register(left);
             followers.register(stayed);
-            assertThat(claims(engine)).contains(claimFromFirstEntry(LEFT), claimFromFirstEntry(STAYED));
+            assertThat(claims(engine))
+                    .contains(claimFromFirstEntry(LEFT), claimFromFirstEntry(STAYED));
             followers.retainOnly(List.of(new MemberImage("http://moved:1", STAYED)));
-            assertThat(claims(engine)).contains(claimFromFirstEntry(STAYED)).doesNotContain(claimFromFirstEntry(LEFT));
+            assertThat(claims(engine))
+                    .contains(claimFromFirstEntry(STAYED))
+                    .doesNotContain(claimFromFirstEntry(LEFT));
             followers.register(left);
-            assertThat(claims(engine)).as("the node has rejoined the group").contains(claimFromFirstEntry(LEFT));
+            assertThat(claims(engine))
+                    .as("the node has rejoined the group")
+                    .contains(claimFromFirstEntry(LEFT));
         }
     }
 
     private static List<RetentionClaim> claims(Engine engine) {
-        return engine.health().retainedLog().holds().stream().map(RetainedRange.Hold::claim).toList();
+        return engine.health().retainedLog().holds().stream()
+                .map(RetainedRange.Hold::claim)
+                .toList();
     }
 
     private static RetentionClaim claimFromFirstEntry(NodeId member) {

@@ -13,6 +13,10 @@ import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.wire.v1.MemberMessage;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class PeerSenderIT {
 
@@ -31,29 +33,42 @@ class PeerSenderIT {
     private static final MemberImage OTHER = new MemberImage("http://b:1", new NodeId("b"));
 
     /** The listener of each connection that was opened. */
-    private final LinkedBlockingQueue<ReplicationPeers.Listener> opened = new LinkedBlockingQueue<>();
-    private final AtomicLong clockOffset = new AtomicLong(); // added to the system clock, in nanoseconds
+    private final LinkedBlockingQueue<ReplicationPeers.Listener> opened =
+            new LinkedBlockingQueue<>();
+
+    // Added to the system clock, in nanoseconds.
+    private final AtomicLong clockOffset = new AtomicLong();
     private final CompletableFuture<MemberImage> refused = new CompletableFuture<>();
     private final LinkedBlockingQueue<MemberMessage> sent = new LinkedBlockingQueue<>();
-    private final ReplicationPeers peers = (_, _, events) -> {
-        opened.add(events);
-        return new ReadyConnection();
-    };
-    private final ReplicationPeers.Introduction introduction = new ReplicationPeers.Introduction("cluster", GROUP, new MemberImage("http://a:1", new NodeId("a")));
+    private final ReplicationPeers peers =
+            (_, _, events) -> {
+                opened.add(events);
+                return new ReadyConnection();
+            };
+    private final ReplicationPeers.Introduction introduction =
+            new ReplicationPeers.Introduction(
+                    "cluster", GROUP, new MemberImage("http://a:1", new NodeId("a")));
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     /** Otherwise an idle replica would learn half a second later that its primary is down. */
     @Test
     void probesPeerAfterStableConnectionBreaks() throws Exception {
-        try (var sender = new PeerSender(OTHER, peers, introduction, new EmptyNode(), () -> System.nanoTime() + clockOffset.get())) {
+        try (var sender =
+                new PeerSender(
+                        OTHER,
+                        peers,
+                        introduction,
+                        new EmptyNode(),
+                        () -> System.nanoTime() + clockOffset.get())) {
             sender.send(FENCED);
             ReplicationPeers.Listener connection = nextConnection();
             connection.onReady();
-            clockOffset.addAndGet(Duration.ofSeconds(1).toNanos()); // the connection now counts as stable
+            // The connection now counts as stable.
+            clockOffset.addAndGet(Duration.ofSeconds(1).toNanos());
             connection.onClosed(false, "connection reset");
-            nextConnection().onClosed(false, "connection reset"); // accepted by the process while it is being killed
+            // Accepted by the process while it is being killed.
+            nextConnection().onClosed(false, "connection reset");
             nextConnection().onClosed(true, "connection refused");
             assertThat(refused.get(1, TimeUnit.MINUTES)).isEqualTo(OTHER);
         }
@@ -66,21 +81,25 @@ class PeerSenderIT {
         var read = new CompletableFuture<Lsn>();
         try (WriteAheadLog log = WriteAheadLog.open(directory, LogSettings.DEFAULT)) {
             log.append(new Epoch(2), 1, 1, ByteBuffer.allocate(1));
-            var node = new EmptyNode() {
-                @Override
-                public LogReader read(Lsn from) {
-                    senderFuture.join().stopShipping();
-                    read.complete(from);
-                    return log.read(from);
-                }
-            };
+            var node =
+                    new EmptyNode() {
+                        @Override
+                        public LogReader read(Lsn from) {
+                            senderFuture.join().stopShipping();
+                            read.complete(from);
+                            return log.read(from);
+                        }
+                    };
             try (var sender = new PeerSender(OTHER, peers, introduction, node, System::nanoTime)) {
                 senderFuture.complete(sender);
                 sender.ship(FENCE, 1, new Lsn(1));
                 sender.send(FENCED);
                 read.get(1, TimeUnit.MINUTES);
                 sender.send(FENCED);
-                for (int i = 0; i < 2; i++) assertThat(sent.poll(1, TimeUnit.MINUTES)).isEqualTo(MessageWire.message(FENCED));
+                for (int i = 0; i < 2; i++) {
+                    assertThat(sent.poll(1, TimeUnit.MINUTES))
+                            .isEqualTo(MessageWire.message(FENCED));
+                }
             }
         }
     }

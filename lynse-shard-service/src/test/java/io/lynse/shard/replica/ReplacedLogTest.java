@@ -22,24 +22,28 @@ import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a write that was admitted by one log, which a snapshot replaces before the write is processed. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tests a write that was admitted by one log, which a snapshot replaces before the write is
+ * processed.
+ */
 class ReplacedLogTest {
 
     private static final Fence FENCE = new Fence(new ShardGroupId("sg0"), new Epoch(1));
     private static final String URI = "http://a:7638";
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     private Engine engine;
     private Engine replaced;
@@ -52,18 +56,45 @@ class ReplacedLogTest {
         engine = Engine.open(EngineSettings.of(directory.resolve("node")).withWarmUp(false));
         replaced = Engine.open(EngineSettings.of(directory.resolve("replaced")).withWarmUp(false));
         var membership = NodeMembership.open(engine.directory(), engine.nodeId(), false);
-        rebuild = new ReplicaRebuild(engine.storage(), new CatchUp(engine.storage(), CatchUpSettings.DEFAULT), (_, _) -> {
-            throw new AssertionError("Unexpected snapshot fetch");
-        }, new HybridClock(System::currentTimeMillis));
+        rebuild =
+                new ReplicaRebuild(
+                        engine.storage(),
+                        new CatchUp(engine.storage(), CatchUpSettings.DEFAULT),
+                        (_, _) -> {
+                            throw new AssertionError("Unexpected snapshot fetch");
+                        },
+                        new HybridClock(System::currentTimeMillis));
         engine.log().setCommitRule(new CommitRule.WhenReplicated());
-        var core = new MemberCore(
-                MemberDriver.SETTINGS, engine.nodeId(), membership.state().persistent(), MemberLog.Recovered.EMPTY, System.nanoTime());
+        var core =
+                new MemberCore(
+                        MemberDriver.SETTINGS,
+                        engine.nodeId(),
+                        membership.state().persistent(),
+                        MemberLog.Recovered.EMPTY,
+                        System.nanoTime());
         loop = new MemberLoop(System::nanoTime);
-        member = new RunningMember(core, loop, membership, new LocalStorageState(engine.storage(), rebuild), (_, _, _) -> {
-            throw new AssertionError("Unexpected connection attempt");
-        }, (_, _, _) -> new CompletableFuture<>(), System::nanoTime);
+        member =
+                new RunningMember(
+                        core,
+                        loop,
+                        membership,
+                        new LocalStorageState(engine.storage(), rebuild),
+                        (_, _, _) -> {
+                            throw new AssertionError("Unexpected connection attempt");
+                        },
+                        (_, _, _) -> new CompletableFuture<>(),
+                        System::nanoTime);
         loop.start(member);
-        var view = new GroupView("cluster", FENCE.group(), FENCE.epoch(), 1, 1, new GroupView.Member(URI, engine.nodeId()), List.of(), "");
+        var view =
+                new GroupView(
+                        "cluster",
+                        FENCE.group(),
+                        FENCE.epoch(),
+                        1,
+                        1,
+                        new GroupView.Member(URI, engine.nodeId()),
+                        List.of(),
+                        "");
         assertThat(loop.submit(() -> member.onView(view, URI)).join()).isEmpty();
     }
 
@@ -77,17 +108,40 @@ class ReplacedLogTest {
     }
 
     private PendingWrite write(Engine admitting) {
-        var payload = CreateDatabase.newBuilder().setDatabase("db").build().toByteString().asReadOnlyByteBuffer();
-        var write = new PendingWrite(admitting.log(), EntryDecoder.parse(EntryType.CREATE_DATABASE.getNumber(), 1, payload), RequestMemory.unbounded());
-        loop.execute(() -> member.write(FENCE, write, null, 1, System.nanoTime() + Duration.ofMinutes(1).toNanos()));
+        var payload =
+                CreateDatabase.newBuilder()
+                        .setDatabase("db")
+                        .build()
+                        .toByteString()
+                        .asReadOnlyByteBuffer();
+        var write =
+                new PendingWrite(
+                        admitting.log(),
+                        EntryDecoder.parse(EntryType.CREATE_DATABASE.getNumber(), 1, payload),
+                        RequestMemory.unbounded());
+        loop.execute(
+                () ->
+                        member.write(
+                                FENCE,
+                                write,
+                                null,
+                                1,
+                                System.nanoTime() + Duration.ofMinutes(1).toNanos()));
         return write;
     }
 
     @Test
     void rejectsWriteAdmittedByReplacedLogAndAcceptsNextWrite() {
         PendingWrite late = write(replaced);
-        assertThat(late.result()).failsWithin(Duration.ofMinutes(1)).withThrowableThat()
-                .havingCause().isInstanceOfSatisfying(LynseException.class, refused -> assertThat(refused.error()).isInstanceOf(LynseError.Unavailable.class));
+        assertThat(late.result())
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        refused ->
+                                assertThat(refused.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
         assertThat(engine.lastLsn()).isEqualTo(Lsn.NONE);
         assertThat(write(engine).result()).succeedsWithin(Duration.ofMinutes(1));
         assertThat(engine.lastLsn()).isEqualTo(new Lsn(1));

@@ -3,9 +3,10 @@ package io.lynse.shard.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
 
 class ShutdownHandoverTest {
 
@@ -43,11 +44,14 @@ class ShutdownHandoverTest {
     void probeRightAfterShutdownStartDoesNotShortenTimeout() throws InterruptedException {
         advanceClock(Duration.ofSeconds(10));
         shutdown.onProbe();
-        Thread stopping = Thread.ofVirtual().start(() -> shutdown.begin(() -> true, Duration.ofMinutes(1)));
+        Thread stopping =
+                Thread.ofVirtual().start(() -> shutdown.begin(() -> true, Duration.ofMinutes(1)));
         await().atMost(TIMEOUT).until(shutdown::begun);
         shutdown.onProbe();
         advanceClock(Duration.ofSeconds(10));
-        assertThat(stopping.join(Duration.ofMillis(300))).as("another probe may still arrive").isFalse();
+        assertThat(stopping.join(Duration.ofMillis(300)))
+                .as("another probe may still arrive")
+                .isFalse();
         advanceClock(Duration.ofSeconds(10));
         assertThat(stopping.join(Duration.ofMinutes(1))).as("the probes have stopped").isTrue();
     }

@@ -11,11 +11,13 @@ import io.lynse.shard.membership.Fence;
 import io.lynse.shard.replication.ReplicationMessage.Compare;
 import io.lynse.shard.replication.ReplicationMessage.Compared;
 import io.lynse.shard.replication.ReplicationMessage.Outvoted;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
 /** Tests how primary A decides which member is wrong when checksums differ. */
 class ChecksumComparisonsTest {
@@ -37,7 +39,8 @@ class ChecksumComparisonsTest {
     }
 
     private final LocalChecksums localChecksums = new LocalChecksums();
-    private final ChecksumComparisons comparisons = new ChecksumComparisons(ReplicationSettings.DEFAULT, A, F1, localChecksums, 0);
+    private final ChecksumComparisons comparisons =
+            new ChecksumComparisons(ReplicationSettings.DEFAULT, A, F1, localChecksums, 0);
     private List<FollowerProgress> streams = List.of();
 
     @Test
@@ -47,7 +50,8 @@ class ChecksumComparisonsTest {
         assertThat(respond(B, 1, WRONG, false)).contains(new Effect.Verify(lsn(1)));
         var again = new Effects();
         comparisons.tick(streams, ReplicationSettings.DEFAULT.retry().toNanos(), again);
-        assertThat(again.all()).containsExactly(new Effect.Send(B, new Compare(F1, 1, lsn(1), RIGHT)));
+        assertThat(again.all())
+                .containsExactly(new Effect.Send(B, new Compare(F1, 1, lsn(1), RIGHT)));
     }
 
     @Test
@@ -57,7 +61,8 @@ class ChecksumComparisonsTest {
         computePrimaryChecksum(2, RIGHT);
         localChecksums.onVerified(lsn(2));
         assertThat(respond(B, 2, WRONG, true)).noneMatch(effect -> effect instanceof Effect.Send);
-        assertThat(comparisons.divergence()).isEqualTo(new Divergence(lsn(2), Set.of(B), "the rows"));
+        assertThat(comparisons.divergence())
+                .isEqualTo(new Divergence(lsn(2), Set.of(B), "the rows"));
         assertThat(comparisons.mayDiffer(B)).isTrue();
         agreeAt(3, B);
         assertThat(comparisons.divergence()).isNull();
@@ -70,7 +75,8 @@ class ChecksumComparisonsTest {
         computePrimaryChecksum(2, RIGHT);
         localChecksums.onVerified(lsn(2));
         respond(B, 2, RIGHT, false);
-        assertThat(respond(C, 2, WRONG, true)).contains(new Effect.Send(C, new Outvoted(F1, 2, lsn(2))));
+        assertThat(respond(C, 2, WRONG, true))
+                .contains(new Effect.Send(C, new Outvoted(F1, 2, lsn(2))));
     }
 
     @Test
@@ -94,7 +100,10 @@ class ChecksumComparisonsTest {
         assertThat(out.all()).noneMatch(effect -> effect instanceof Effect.Send);
     }
 
-    /** Otherwise an incorrect row on the primary would have two votes against the last correct replica. */
+    /**
+     * Otherwise an incorrect row on the primary would have two votes against the last correct
+     * replica.
+     */
     @Test
     void replicaRebuiltFromPrimaryHasNoVote() {
         group(B, C);
@@ -104,7 +113,8 @@ class ChecksumComparisonsTest {
         localChecksums.onVerified(lsn(2));
         respond(C, 2, WRONG, false);
         assertThat(respond(B, 2, RIGHT, true)).noneMatch(effect -> effect instanceof Effect.Send);
-        assertThat(comparisons.divergence()).isEqualTo(new Divergence(lsn(2), Set.of(B), "the rows"));
+        assertThat(comparisons.divergence())
+                .isEqualTo(new Divergence(lsn(2), Set.of(B), "the rows"));
     }
 
     @Test
@@ -114,7 +124,8 @@ class ChecksumComparisonsTest {
         localChecksums.onVerified(lsn(1));
         respond(B, 1, RIGHT, false);
         assertThat(respond(C, 1, WRONG, true)).noneMatch(effect -> effect instanceof Effect.Send);
-        assertThat(comparisons.divergence()).isEqualTo(new Divergence(lsn(1), Set.of(C), "the rows"));
+        assertThat(comparisons.divergence())
+                .isEqualTo(new Divergence(lsn(1), Set.of(C), "the rows"));
     }
 
     @Test
@@ -123,7 +134,9 @@ class ChecksumComparisonsTest {
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL - 1)).isFalse();
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL)).isTrue();
         comparisons.appended(lsn(2), INTERVAL);
-        assertThat(comparisons.isDue(lsn(1), lsn(3), streams, 2 * INTERVAL)).as("the previous checksum entry is uncommitted").isFalse();
+        assertThat(comparisons.isDue(lsn(1), lsn(3), streams, 2 * INTERVAL))
+                .as("the previous checksum entry is uncommitted")
+                .isFalse();
         assertThat(comparisons.isDue(lsn(3), lsn(3), streams, 2 * INTERVAL)).isTrue();
     }
 
@@ -131,14 +144,20 @@ class ChecksumComparisonsTest {
     void idleGroupAppendsNoChecksumEntries() {
         group(B);
         comparisons.appended(lsn(1), 0);
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL)).as("B has not reported a checksum yet").isTrue();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, INTERVAL))
+                .as("B has not reported a checksum yet")
+                .isTrue();
         agreeAt(1, B);
         assertThat(comparisons.agreed()).isEqualTo(lsn(1));
         assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).isFalse();
         streams.getFirst().restart(7, 0);
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B is disconnected").isFalse();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL))
+                .as("B is disconnected")
+                .isFalse();
         streams.getFirst().markRunning();
-        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL)).as("B reconnected, possibly with different data").isTrue();
+        assertThat(comparisons.isDue(lsn(1), lsn(1), streams, 100 * INTERVAL))
+                .as("B reconnected, possibly with different data")
+                .isTrue();
     }
 
     @Test
@@ -147,11 +166,16 @@ class ChecksumComparisonsTest {
     }
 
     private void group(MemberImage... others) {
-        streams = Stream.of(others).map(other -> {
-            var stream = new FollowerProgress(other, other.equals(B) ? 1 : 2, 0);
-            stream.markRunning();
-            return stream;
-        }).toList();
+        streams =
+                Stream.of(others)
+                        .map(
+                                other -> {
+                                    var stream =
+                                            new FollowerProgress(other, other.equals(B) ? 1 : 2, 0);
+                                    stream.markRunning();
+                                    return stream;
+                                })
+                        .toList();
     }
 
     private void agreeAt(long lsn, MemberImage... others) {
@@ -164,7 +188,8 @@ class ChecksumComparisonsTest {
         comparisons.begin(lsn(lsn), streams, 0, new Effects());
     }
 
-    private List<Effect> respond(MemberImage member, long lsn, Checksum checksum, boolean verified) {
+    private List<Effect> respond(
+            MemberImage member, long lsn, Checksum checksum, boolean verified) {
         var out = new Effects();
         comparisons.responses(member, compared(lsn, checksum, verified), streams, out);
         var effects = new ArrayList<>(out.all());

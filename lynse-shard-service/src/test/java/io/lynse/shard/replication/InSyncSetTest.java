@@ -9,9 +9,11 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 
 /** Tests rule 2: the primary's in-sync set always contains the metadata's. */
 class InSyncSetTest {
@@ -33,7 +35,9 @@ class InSyncSetTest {
 
     @Test
     void higherVersionResolvesPendingChange() {
-        InSyncSet updated = BOTH.withProposal(new InSyncSet.Change(B, false)).withMetadata(group(8, ReplicaState.STALE));
+        InSyncSet updated =
+                BOTH.withProposal(new InSyncSet.Change(B, false))
+                        .withMetadata(group(8, ReplicaState.STALE));
         assertThat(updated).isEqualTo(new InSyncSet(Set.of(A), 8, null));
     }
 
@@ -49,6 +53,11 @@ class InSyncSetTest {
     }
 
     private static ShardGroupImage group(long version, ReplicaState ofB) {
-        return new ShardGroupImage(new ShardGroupId("sg0"), A, new Epoch(3), version, List.of(new ReplicaImage(B, ofB)));
+        return new ShardGroupImage(
+                new ShardGroupId("sg0"),
+                A,
+                new Epoch(3),
+                version,
+                List.of(new ReplicaImage(B, ofB)));
     }
 }

@@ -15,19 +15,25 @@ import io.lynse.shard.membership.GroupView;
 import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Report;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
-/** Tests a replica that returns while clients keep writing. A is the primary, and the test simulates replica B. */
+/**
+ * Tests a replica that returns while clients keep writing. A is the primary, and the test simulates
+ * replica B.
+ */
 class JoiningReplicaTest {
 
     private static final ShardGroupId GROUP = new ShardGroupId("sg0");
     private static final MemberImage A = new MemberImage("http://a", new NodeId("a"));
     private static final MemberImage B = new MemberImage("http://b", new NodeId("b"));
     private static final Fence FENCE = new Fence(GROUP, new Epoch(1));
-    private static final Effect PROPOSED = new Effect.Propose(new Command.MarkActive(GROUP, B, FENCE.epoch(), 1));
+    private static final Effect PROPOSED =
+            new Effect.Propose(new Command.MarkActive(GROUP, B, FENCE.epoch(), 1));
     private static final Duration TICK = Duration.ofMillis(50);
     private static final int WRITES_PER_TICK = 10;
 
@@ -49,7 +55,8 @@ class JoiningReplicaTest {
             }
             tick();
         }
-        throw new AssertionError("A replica that lags by two entries was never proposed for the in-sync set");
+        throw new AssertionError(
+                "A replica that lags by two entries was never proposed for the in-sync set");
     }
 
     @Test
@@ -81,7 +88,14 @@ class JoiningReplicaTest {
 
     private List<Effect> write() {
         written++;
-        on(new Event.Write(written, FENCE, null, new EmptyPayload(), 1, Duration.ofMinutes(1).toNanos()));
+        on(
+                new Event.Write(
+                        written,
+                        FENCE,
+                        null,
+                        new EmptyPayload(),
+                        1,
+                        Duration.ofMinutes(1).toNanos()));
         return on(new Event.Fsynced(new Lsn(written)));
     }
 
@@ -96,7 +110,10 @@ class JoiningReplicaTest {
     }
 
     private static List<Lsn> committed(List<Effect> effects) {
-        return effects.stream().filter(Effect.Apply.class::isInstance).map(effect -> ((Effect.Apply) effect).upTo()).toList();
+        return effects.stream()
+                .filter(Effect.Apply.class::isInstance)
+                .map(effect -> ((Effect.Apply) effect).upTo())
+                .toList();
     }
 
     private List<Effect> on(Event event) {
@@ -104,9 +121,31 @@ class JoiningReplicaTest {
     }
 
     private static MemberCore primary() {
-        var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), PersistentState.NEW, MemberLog.Recovered.EMPTY, 0);
-        var replica = new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), ReplicaState.STALE);
-        core.on(new Event.ViewReceived(new GroupView("c", GROUP, FENCE.epoch(), 1, 1, new GroupView.Member(A.uri(), A.nodeId()), List.of(replica), "", List.of(), Durability.DEFAULT), A.uri()), 0);
+        var core =
+                new MemberCore(
+                        ReplicationSettings.DEFAULT,
+                        new NodeId("a"),
+                        PersistentState.NEW,
+                        MemberLog.Recovered.EMPTY,
+                        0);
+        var replica =
+                new GroupView.Replica(
+                        new GroupView.Member(B.uri(), B.nodeId()), ReplicaState.STALE);
+        core.on(
+                new Event.ViewReceived(
+                        new GroupView(
+                                "c",
+                                GROUP,
+                                FENCE.epoch(),
+                                1,
+                                1,
+                                new GroupView.Member(A.uri(), A.nodeId()),
+                                List.of(replica),
+                                "",
+                                List.of(),
+                                Durability.DEFAULT),
+                        A.uri()),
+                0);
         core.on(new Event.Received(B, new Report(FENCE, 1, EpochHistory.EMPTY, Lsn.NONE)), 0);
         return core;
     }

@@ -19,6 +19,7 @@ import io.lynse.shard.replication.ReplicationMessage.Ack;
 import io.lynse.shard.replication.ReplicationMessage.Frame;
 import io.lynse.shard.replication.ReplicationMessage.Hello;
 import io.lynse.shard.replication.ReplicationMessage.Report;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,17 +55,31 @@ abstract class MemberCoreFixture {
     }
 
     MemberCore primary(ReplicaState stateOfB, Durability durability) {
-        var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("a"), PersistentState.NEW, MemberLog.Recovered.EMPTY, now);
-        assertThat(on(core, new Event.ViewReceived(view(E1, 1, stateOfB, 1, durability), A.uri()))).contains(new Effect.Send(B, new Hello(F1, 1, B)));
+        var core =
+                new MemberCore(
+                        ReplicationSettings.DEFAULT,
+                        new NodeId("a"),
+                        PersistentState.NEW,
+                        MemberLog.Recovered.EMPTY,
+                        now);
+        assertThat(on(core, new Event.ViewReceived(view(E1, 1, stateOfB, 1, durability), A.uri())))
+                .contains(new Effect.Send(B, new Hello(F1, 1, B)));
         return core;
     }
 
     /** Returns B as a follower on a running stream from A. */
     MemberCore follower() {
-        var core = new MemberCore(ReplicationSettings.DEFAULT, new NodeId("b"), PersistentState.NEW, MemberLog.Recovered.EMPTY, now);
+        var core =
+                new MemberCore(
+                        ReplicationSettings.DEFAULT,
+                        new NodeId("b"),
+                        PersistentState.NEW,
+                        MemberLog.Recovered.EMPTY,
+                        now);
         on(core, new Event.ViewReceived(view(E1, 1, ReplicaState.ACTIVE), B.uri()));
         on(core, from(A, new Hello(F1, 1, B)));
-        assertThat(on(core, from(A, new Accept(F1, 1, Lsn.NONE, Lsn.NONE)))).contains(new Effect.Send(A, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
+        assertThat(on(core, from(A, new Accept(F1, 1, Lsn.NONE, Lsn.NONE))))
+                .contains(new Effect.Send(A, new Ack(F1, 1, Lsn.NONE, lsn(1), 0)));
         return core;
     }
 
@@ -73,11 +88,18 @@ abstract class MemberCoreFixture {
     }
 
     static Event.Write write(long request, RequestKey id) {
-        return new Event.Write(request, new Fence(GROUP, E1), id, new Text("x"), 1, Duration.ofMinutes(1).toNanos());
+        return new Event.Write(
+                request,
+                new Fence(GROUP, E1),
+                id,
+                new Text("x"),
+                1,
+                Duration.ofMinutes(1).toNanos());
     }
 
     static Event.Read unconfirmedRead(String group) {
-        return new Event.Read(1, new Fence(new ShardGroupId(group), E1), Event.Consistency.UNCONFIRMED, SECOND);
+        return new Event.Read(
+                1, new Fence(new ShardGroupId(group), E1), Event.Consistency.UNCONFIRMED, SECOND);
     }
 
     static Event.Received from(MemberImage member, ReplicationMessage message) {
@@ -85,17 +107,31 @@ abstract class MemberCoreFixture {
     }
 
     static Frame frame(long lsn) {
-        return new Frame(F1, 1, lsn(lsn), E1, 0, true, new RequestKey(9, lsn), new Text("x"), Lsn.NONE);
+        return new Frame(
+                F1, 1, lsn(lsn), E1, 0, true, new RequestKey(9, lsn), new Text("x"), Lsn.NONE);
     }
 
     static GroupView view(Epoch epoch, long metaEpoch, ReplicaState stateOfB) {
         return view(epoch, metaEpoch, stateOfB, 1, Durability.DEFAULT);
     }
 
-    static GroupView view(Epoch epoch, long metaEpoch, ReplicaState stateOfB, long version, Durability durability) {
+    static GroupView view(
+            Epoch epoch,
+            long metaEpoch,
+            ReplicaState stateOfB,
+            long version,
+            Durability durability) {
         return new GroupView(
-                "c", GROUP, epoch, metaEpoch, version, new GroupView.Member(A.uri(), A.nodeId()),
-                List.of(new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), stateOfB)), "", List.of(), durability);
+                "c",
+                GROUP,
+                epoch,
+                metaEpoch,
+                version,
+                new GroupView.Member(A.uri(), A.nodeId()),
+                List.of(new GroupView.Replica(new GroupView.Member(B.uri(), B.nodeId()), stateOfB)),
+                "",
+                List.of(),
+                durability);
     }
 
     static ShardGroupImage group(long version, ReplicaState ofB) {

@@ -9,9 +9,15 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Rows;
+import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.storage.snapshot.SnapshotLease;
-import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,18 +28,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Rebuilds a member from a snapshot source that injects every kind of failure. */
 class CatchUpIT {
 
     private static final int CHUNK_BYTES = 5_000;
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     private FilledEngine source;
     private Engine receiver;
@@ -45,7 +46,11 @@ class CatchUpIT {
     void open() {
         source = new FilledEngine(temporary.resolve("source"));
         receiver = Engine.open(EngineSettings.of(temporary.resolve("taker")));
-        leases = new SnapshotLeases(source.engine.storage()::leaseSnapshot, CatchUpSettings.DEFAULT, System::nanoTime);
+        leases =
+                new SnapshotLeases(
+                        source.engine.storage()::leaseSnapshot,
+                        CatchUpSettings.DEFAULT,
+                        System::nanoTime);
         catchUp = new CatchUp(receiver.storage(), CatchUpSettings.DEFAULT);
     }
 
@@ -88,9 +93,14 @@ class CatchUpIT {
         public void fetch(String id, List<MissingRange> ranges, ChunkConsumer consumer) {
             for (MissingRange each : ranges) {
                 ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-                for (long at = each.from(), end = at + each.bytes(); at < end; at += chunk.limit()) {
+                for (long at = each.from(), end = at + each.bytes();
+                        at < end;
+                        at += chunk.limit()) {
                     SnapshotLease checkpoint = leases.renew(id).checkpoint();
-                    checkpoint.read(each.file(), at, chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at)));
+                    checkpoint.read(
+                            each.file(),
+                            at,
+                            chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at)));
                     chunk.flip();
                     fault.before(chunks.incrementAndGet(), id, chunk);
                     consumer.accept(each.file(), at, chunk.duplicate());
@@ -125,9 +135,11 @@ class CatchUpIT {
 
     @Test
     void corruptChunkIsFetchedAgain() throws Exception {
-        var snapshotSource = new FaultySource((number, _, chunk) -> {
-            if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
-        });
+        var snapshotSource =
+                new FaultySource(
+                        (number, _, chunk) -> {
+                            if (number % 10 == 3 && number < 50) chunk.put(0, (byte) ~chunk.get(0));
+                        });
         installAndVerify(fetchSnapshot(snapshotSource));
         assertThat(snapshotSource.acquisitions.get()).isGreaterThan(1);
     }
@@ -136,22 +148,35 @@ class CatchUpIT {
     void resumesAfterConnectionFailure() throws Exception {
         long totalChunks;
         try (SnapshotLease snapshot = source.engine.storage().leaseSnapshot(receiver.nodeId())) {
-            totalChunks = snapshot.manifest().files().stream().mapToLong(file -> (file.bytes() + CHUNK_BYTES - 1) / CHUNK_BYTES).sum();
+            totalChunks =
+                    snapshot.manifest().files().stream()
+                            .mapToLong(file -> (file.bytes() + CHUNK_BYTES - 1) / CHUNK_BYTES)
+                            .sum();
         }
-        installAndVerify(fetchSnapshot(new FaultySource((number, _, _) -> {
-            if (number == 4 || number == 9) throw new LynseException(new LynseError.Unavailable("the connection broke", Duration.ZERO));
-        })));
+        installAndVerify(
+                fetchSnapshot(
+                        new FaultySource(
+                                (number, _, _) -> {
+                                    if (number == 4 || number == 9) {
+                                        throw new LynseException(
+                                                new LynseError.Unavailable(
+                                                        "the connection broke", Duration.ZERO));
+                                    }
+                                })));
         assertThat(chunks.get()).as("chunks sent").isEqualTo((int) totalChunks + 2);
     }
 
     /** This happens, for example, when the source runs low on disk space. */
     @Test
     void revokedLeaseIsReplacedByNewerSnapshot() throws Exception {
-        SnapshotContents contents = fetchSnapshot(new FaultySource((number, id, _) -> {
-            if (number != 6) return;
-            source.write(2000, 10);
-            leases.release(id);
-        }));
+        SnapshotContents contents =
+                fetchSnapshot(
+                        new FaultySource(
+                                (number, id, _) -> {
+                                    if (number != 6) return;
+                                    source.write(2000, 10);
+                                    leases.release(id);
+                                }));
         assertThat(contents.applied()).isEqualTo(source.engine.appliedLsn());
         installAndVerify(contents);
     }
@@ -159,7 +184,8 @@ class CatchUpIT {
     @Test
     void writesOnSourceDoNotAffectSnapshot() throws Exception {
         Rows before = FilledEngine.rows(source.engine);
-        SnapshotContents contents = fetchSnapshot(new FaultySource((number, _, _) -> source.write(number % 100, 3)));
+        SnapshotContents contents =
+                fetchSnapshot(new FaultySource((number, _, _) -> source.write(number % 100, 3)));
         catchUp.install(3);
         FilledEngine.assertSameRows(FilledEngine.rows(receiver), before);
         assertThat(contents.applied()).isLessThan(source.engine.appliedLsn());
@@ -170,15 +196,20 @@ class CatchUpIT {
     void newStreamCancelsFetchAndReusesStagedData() throws Exception {
         var reached = new CountDownLatch(1);
         var callbacks = new AtomicInteger();
-        catchUp.fetch(new FaultySource((number, _, _) -> {
-            if (number < 8) return;
-            reached.countDown();
-            try {
-                Thread.sleep(Duration.ofMinutes(1)); // an unresponsive source
-            } catch (InterruptedException cancelled) {
-                throw new LynseException(new LynseError.Unavailable("cancelled", Duration.ZERO));
-            }
-        }), 2, _ -> callbacks.incrementAndGet());
+        catchUp.fetch(
+                new FaultySource(
+                        (number, _, _) -> {
+                            if (number < 8) return;
+                            reached.countDown();
+                            try {
+                                Thread.sleep(Duration.ofMinutes(1)); // an unresponsive source
+                            } catch (InterruptedException cancelled) {
+                                throw new LynseException(
+                                        new LynseError.Unavailable("cancelled", Duration.ZERO));
+                            }
+                        }),
+                2,
+                _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(catchUp.progress().phase()).isEqualTo(CatchUpProgress.Phase.FETCHING);
         long stagedBytes = catchUp.progress().bytesDone();
@@ -196,18 +227,29 @@ class CatchUpIT {
         var reached = new CountDownLatch(1);
         var resume = new Semaphore(0);
         var callbacks = new AtomicInteger();
-        catchUp.fetch(new FaultySource((number, _, _) -> {
-            if (number != 8) return;
-            reached.countDown();
-            resume.acquireUninterruptibly(); // this chunk is still delivered afterwards
-        }), 2, _ -> callbacks.incrementAndGet());
+        catchUp.fetch(
+                new FaultySource(
+                        (number, _, _) -> {
+                            if (number != 8) return;
+                            reached.countDown();
+                            resume.acquireUninterruptibly(); // this chunk is still delivered
+                            // afterwards
+                        }),
+                2,
+                _ -> callbacks.incrementAndGet());
         assertThat(reached.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThatThrownBy(receiver.storage()::snapshotReceiver).isInstanceOfSatisfying(LynseException.class, rejected -> assertThat(rejected.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThatThrownBy(receiver.storage()::snapshotReceiver)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        rejected ->
+                                assertThat(rejected.error())
+                                        .isInstanceOf(LynseError.Conflict.class));
 
         var next = new FaultySource((_, _, _) -> {});
         var done = new CompletableFuture<SnapshotContents>();
         Thread starter = Thread.ofPlatform().start(() -> catchUp.fetch(next, 3, done::complete));
-        await().atMost(Duration.ofMinutes(1)).until(() -> starter.getState() == Thread.State.WAITING);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> starter.getState() == Thread.State.WAITING);
         assertThat(next.acquisitions.get()).isZero();
         resume.release();
         installAndVerify(done.get(60, TimeUnit.SECONDS));
@@ -217,7 +259,9 @@ class CatchUpIT {
     /** The lease retains the log after the snapshot, which this member still has to replicate. */
     @Test
     void leaseIsRenewedAfterInstallUntilDiscarded() throws Exception {
-        var shortLease = new CatchUpSettings(CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
+        var shortLease =
+                new CatchUpSettings(
+                        CatchUpSettings.DEFAULT.bytesPerSecond(), Duration.ofSeconds(5), 1);
         var now = new AtomicLong();
         leases.close();
         leases = new SnapshotLeases(source.engine.storage()::leaseSnapshot, shortLease, now::get);
@@ -226,7 +270,9 @@ class CatchUpIT {
         installAndVerify(fetchSnapshot(snapshotSource));
         for (int time = 0; time < 3; time++) {
             int before = snapshotSource.renewals.get();
-            await().atMost(Duration.ofMinutes(1)).until(() -> snapshotSource.renewals.get() >= before + 2); // the second renewal started after the last clock step
+            // The second renewal started after the last clock step.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> snapshotSource.renewals.get() >= before + 2);
             now.addAndGet(shortLease.leaseTimeout().toNanos());
             leases.expireLeases();
             assertThat(leases.count()).isEqualTo(1);

@@ -1,9 +1,13 @@
 package io.lynse.storage.apply;
 
 import io.lynse.storage.entry.ParsedEntry;
+
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An entry with reserved capacity in the apply queue. The reservation lasts until the entry is applied, or until it is closed without being appended. */
+/**
+ * An entry with reserved capacity in the apply queue. The reservation lasts until the entry is
+ * applied, or until it is closed without being appended.
+ */
 public final class AdmittedEntry implements AutoCloseable {
 
     private final ParsedEntry entry;

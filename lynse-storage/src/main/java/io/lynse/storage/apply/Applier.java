@@ -13,7 +13,11 @@ import io.lynse.storage.entry.DecodedEntry;
 /**
  * Applies committed entries in LSN order on one thread.
  *
- * <p>Applying is deterministic. A result depends only on earlier entries, so every member reaches the same state and the same results. It is also idempotent. A change that the catalog or the collection already contains is skipped, so replay can start anywhere before the first missing entry. An entry with the same write id as an earlier one changes nothing and returns the earlier result.
+ * <p>Applying is deterministic. A result depends only on earlier entries, so every member reaches
+ * the same state and the same results. It is also idempotent. A change that the catalog or the
+ * collection already contains is skipped, so replay can start anywhere before the first missing
+ * entry. An entry with the same write id as an earlier one changes nothing and returns the earlier
+ * result.
  */
 public final class Applier {
 
@@ -25,7 +29,9 @@ public final class Applier {
     private volatile Lsn appliedLsn;
     private volatile long largestStamp;
 
-    /** @param image the state applied so far. The rows of some collections may lag behind it. */
+    /**
+     * @param image the state applied so far. The rows of some collections may lag behind it.
+     */
     public Applier(Dataset dataset, Image image) {
         this.dataset = dataset;
         this.memory = new DeduplicationTable(image.memory());
@@ -55,7 +61,8 @@ public final class Applier {
      * Applies one entry.
      *
      * @return the result. For an entry that was already applied, it may be only a placeholder.
-     * @throws CollectionUnavailableException if the collection has failed. The entry stays in the log and is applied when the collection is reopened.
+     * @throws CollectionUnavailableException if the collection has failed. The entry stays in the
+     *     log and is applied when the collection is reopened.
      */
     ApplyResult apply(Lsn lsn, DecodedEntry decoded) {
         return lsn.compareTo(appliedLsn) <= 0 ? applyAgain(lsn, decoded) : applyFirst(lsn, decoded);
@@ -72,7 +79,8 @@ public final class Applier {
             done(lsn, 0);
             throw unavailable;
         }
-        memory.put(CachedResult.of(lsn, decoded, result)); // Cache the result before the entry becomes visible as applied.
+        // Cache the result before the entry becomes visible as applied.
+        memory.put(CachedResult.of(lsn, decoded, result));
         done(lsn, decoded.entry().orderStamp());
         return new ApplyResult(lsn, result);
     }
@@ -81,7 +89,8 @@ public final class Applier {
         memory.markDuplicate(lsn);
         done(lsn, 0);
         if (earlier.isUnresolved()) {
-            throw new CollectionUnavailableException("entry " + earlier.lsn() + ", which could not be applied",
+            throw new CollectionUnavailableException(
+                    "entry " + earlier.lsn() + ", which could not be applied",
                     new IllegalStateException("unresolved"));
         }
         return earlier.resultFor(decoded, dataset.catalog()::describe);

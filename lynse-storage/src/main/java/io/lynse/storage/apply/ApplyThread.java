@@ -10,6 +10,11 @@ import io.lynse.storage.entry.Operation;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.DurabilityListener;
 import io.lynse.storage.log.LogFailedException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -18,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The single thread that applies entries in LSN order as soon as they are committed (see {@link CommitTracker}). Entries submitted on this node are applied from their decoded form. All others, such as replicated entries and those from before a restart, are read from the log.
+ * The single thread that applies entries in LSN order as soon as they are committed (see {@link
+ * CommitTracker}). Entries submitted on this node are applied from their decoded form. All others,
+ * such as replicated entries and those from before a restart, are read from the log.
  *
- * <p>After a disk failure or an unexpected error in an entry, no further entries are applied. Pending writes fail with an unknown outcome, and reads continue.
+ * <p>After a disk failure or an unexpected error in an entry, no further entries are applied.
+ * Pending writes fail with an unknown outcome, and reads continue.
  */
 public final class ApplyThread implements DurabilityListener {
 
@@ -49,11 +54,17 @@ public final class ApplyThread implements DurabilityListener {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-    private Lsn applyLimit = UNBOUNDED; // Later entries must wait until the append in progress is registered.
+    // Later entries must wait until the append in progress is registered.
+    private Lsn applyLimit = UNBOUNDED;
     private boolean stopping;
     private volatile @Nullable String failure;
 
-    public ApplyThread(Applier applier, EntryReader entryReader, Listener listener, QueueBudget budget, CommitTracker commitTracker) {
+    public ApplyThread(
+            Applier applier,
+            EntryReader entryReader,
+            Listener listener,
+            QueueBudget budget,
+            CommitTracker commitTracker) {
         this.applier = applier;
         this.entryReader = entryReader;
         this.listener = listener;
@@ -75,12 +86,19 @@ public final class ApplyThread implements DurabilityListener {
         return failure;
     }
 
-    /** Returns the locally submitted entry with this id that is appended but not yet applied, or null if there is none. */
+    /**
+     * Returns the locally submitted entry with this id that is appended but not yet applied, or
+     * null if there is none.
+     */
     @Nullable SubmittedEntry inFlight(WriteId id) {
         return submitted.inFlight(id);
     }
 
-    /** Announces that an entry is about to be appended after {@code last}. The caller must then call {@link #add} or {@link #cancelAppend}. Until then, nothing after {@code last} is applied, because the entry could become durable before its waiter is registered here. */
+    /**
+     * Announces that an entry is about to be appended after {@code last}. The caller must then call
+     * {@link #add} or {@link #cancelAppend}. Until then, nothing after {@code last} is applied,
+     * because the entry could become durable before its waiter is registered here.
+     */
     void beforeAppend(Lsn last) {
         lock.lock();
         try {
@@ -156,36 +174,50 @@ public final class ApplyThread implements DurabilityListener {
         } finally {
             lock.unlock();
         }
-        for (SubmittedEntry entry : removed) submitted.fail(entry, outcomeUnknown("the entry was truncated and replaced by entries from another primary", null));
+        for (SubmittedEntry entry : removed) {
+            submitted.fail(
+                    entry,
+                    outcomeUnknown(
+                            "the entry was truncated and replaced by entries from another primary",
+                            null));
+        }
     }
 
     /** Runs a task on the apply thread between two entries, and waits for it. */
     public void runBetweenEntries(Runnable task) {
         var done = new CompletableFuture<@Nullable Void>();
-        updateAndSignal(() -> {
-            if (stopping) throw new LynseException(new LynseError.Unavailable("the node is stopping", WritePipeline.RETRY_AFTER));
-            tasks.add(() -> {
-                try {
-                    task.run();
-                    done.complete(null);
-                } catch (Throwable failed) {
-                    done.completeExceptionally(failed);
-                }
-            });
-        });
+        updateAndSignal(
+                () -> {
+                    if (stopping) {
+                        throw new LynseException(
+                                new LynseError.Unavailable(
+                                        "the node is stopping", WritePipeline.RETRY_AFTER));
+                    }
+                    tasks.add(
+                            () -> {
+                                try {
+                                    task.run();
+                                    done.complete(null);
+                                } catch (Throwable failed) {
+                                    done.completeExceptionally(failed);
+                                }
+                            });
+                });
         done.join();
     }
 
     /**
-     * Applies the committed entries and stops the thread. Uncommitted writes fail with an unknown outcome.
+     * Applies the committed entries and stops the thread. Uncommitted writes fail with an unknown
+     * outcome.
      *
      * @param last the LSN up to which all entries will become durable
      */
     void stop(Lsn last) {
-        updateAndSignal(() -> {
-            stopping = true;
-            commitTracker.stopAt(last);
-        });
+        updateAndSignal(
+                () -> {
+                    stopping = true;
+                    commitTracker.stopAt(last);
+                });
         try {
             thread.join();
         } catch (InterruptedException interrupted) {
@@ -208,8 +240,11 @@ public final class ApplyThread implements DurabilityListener {
             } finally {
                 lock.unlock();
             }
-            if (task != null) task.run();
-            else applyUpTo(upTo);
+            if (task != null) {
+                task.run();
+            } else {
+                applyUpTo(upTo);
+            }
         }
     }
 
@@ -235,9 +270,14 @@ public final class ApplyThread implements DurabilityListener {
             Lsn next = applier.appliedLsn().next();
             SubmittedEntry pending = readUnderLock(() -> submitted.take(next));
             try {
-                if (pending != null) apply(pending);
-                else apply(next);
-            } catch (Throwable failed) { // Catch everything, because skipping an entry would leave a gap in the state.
+                if (pending != null) {
+                    apply(pending);
+                } else {
+                    apply(next);
+                }
+            } catch (
+                    Throwable failed) { // Catch everything, because skipping an entry would leave a
+                // gap in the state.
                 String reason = fail(failed);
                 if (pending != null) submitted.fail(pending, outcomeUnknown(reason, failed));
             }
@@ -245,15 +285,21 @@ public final class ApplyThread implements DurabilityListener {
     }
 
     private void apply(SubmittedEntry entry) {
-        entryReader.close(); // A primary reads only its checksum entries from the log, and an open reader would keep a trimmed file's disk space allocated.
+        // A primary reads only its checksum entries from the log, and an open reader would keep a
+        // trimmed file's disk space allocated.
+        entryReader.close();
         try {
             ApplyResult applied = applier.apply(entry.lsn(), entry.decoded());
             listener.applied(entry.decoded().entry(), entry.bytes());
             submitted.complete(entry, applied);
-            appliedListener.applied(entry.lsn(), entry.decoded().writeId(), !CachedResult.isTargetMissing(applied.result()));
+            appliedListener.applied(
+                    entry.lsn(),
+                    entry.decoded().writeId(),
+                    !CachedResult.isTargetMissing(applied.result()));
         } catch (CollectionUnavailableException unavailable) {
             // The entry is in the log and is applied when the collection is reopened.
-            submitted.fail(entry, outcomeUnknown(String.valueOf(unavailable.getMessage()), unavailable));
+            submitted.fail(
+                    entry, outcomeUnknown(String.valueOf(unavailable.getMessage()), unavailable));
             appliedListener.applied(entry.lsn(), entry.decoded().writeId(), true);
         }
     }
@@ -262,7 +308,8 @@ public final class ApplyThread implements DurabilityListener {
         try (EntryReader.LoadedEntry read = entryReader.read(lsn)) {
             boolean resultCached = true;
             try {
-                resultCached = !CachedResult.isTargetMissing(applier.apply(lsn, read.decoded()).result());
+                resultCached =
+                        !CachedResult.isTargetMissing(applier.apply(lsn, read.decoded()).result());
             } catch (CollectionUnavailableException unavailable) {
                 // The collection has logged the failure, and the entry stays in the log.
             }
@@ -281,9 +328,12 @@ public final class ApplyThread implements DurabilityListener {
         lock.lock();
         try {
             String earlierFailure = failure;
-            reason = earlierFailure != null
-                    ? earlierFailure
-                    : "this node has stopped accepting writes: " + cause.getMessage() + "; fix the cause and restart the node";
+            reason =
+                    earlierFailure != null
+                            ? earlierFailure
+                            : "this node has stopped accepting writes: "
+                                    + cause.getMessage()
+                                    + "; fix the cause and restart the node";
             failure = reason;
             if (earlierFailure != null) logFailure = false;
             waiting = submitted.takeFrom(Lsn.NONE);
@@ -291,7 +341,9 @@ public final class ApplyThread implements DurabilityListener {
         } finally {
             lock.unlock();
         }
-        if (logFailure) log.atError().setCause(cause).log("stopped applying writes after a fatal error");
+        if (logFailure) {
+            log.atError().setCause(cause).log("stopped applying writes after a fatal error");
+        }
         for (SubmittedEntry entry : waiting) submitted.fail(entry, outcomeUnknown(reason, cause));
         return reason;
     }

@@ -2,6 +2,7 @@ package io.lynse.storage.apply;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.AtomicFile;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,11 +14,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Stores the committed LSN of a shard group member. The file exists exactly while the commit rule is {@link CommitRule.WhenReplicated}.
+ * Stores the committed LSN of a shard group member. The file exists exactly while the commit rule
+ * is {@link CommitRule.WhenReplicated}.
  *
- * <p>The file has two 20-byte slots that are written alternately. Each has a write counter (8), the LSN (8) and the CRC32C of both (4), little-endian. The valid slot with the higher counter is current, so a torn write leaves the other one usable.
+ * <p>The file has two 20-byte slots that are written alternately. Each has a write counter (8), the
+ * LSN (8) and the CRC32C of both (4), little-endian. The valid slot with the higher counter is
+ * current, so a torn write leaves the other one usable.
  *
- * <p>Each advance is written before its entries are applied, but is not fsynced. A process crash loses nothing. After a power failure, the stored LSN may be too low, but never too high. That is safe: the catalog, which is fsynced, contains no entry above an LSN that was written here, and the primary reports the committed LSN again.
+ * <p>Each advance is written before its entries are applied, but is not fsynced. A process crash
+ * loses nothing. After a power failure, the stored LSN may be too low, but never too high. That is
+ * safe: the catalog, which is fsynced, contains no entry above an LSN that was written here, and
+ * the primary reports the committed LSN again.
  */
 public final class CommitLsnFile implements AutoCloseable {
 
@@ -37,7 +44,9 @@ public final class CommitLsnFile implements AutoCloseable {
         return Files.exists(file);
     }
 
-    /** @throws UncheckedIOException on an I/O error */
+    /**
+     * @throws UncheckedIOException on an I/O error
+     */
     static CommitLsnFile open(Path file) {
         try {
             var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -47,13 +56,16 @@ public final class CommitLsnFile implements AutoCloseable {
             long writes = 0;
             long lsn = 0;
             for (int offset = 0; offset + SLOT_BYTES <= bytes; offset += SLOT_BYTES) {
-                if (in.getInt(offset + 16) != crc(in, offset) || in.getLong(offset) <= writes) continue;
+                if (in.getInt(offset + 16) != crc(in, offset) || in.getLong(offset) <= writes) {
+                    continue;
+                }
                 writes = in.getLong(offset);
                 lsn = in.getLong(offset + 8);
             }
             return new CommitLsnFile(channel, writes, new Lsn(lsn));
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read " + file + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot read " + file + ": " + failure.getMessage(), failure);
         }
     }
 
@@ -77,7 +89,10 @@ public final class CommitLsnFile implements AutoCloseable {
         return committed;
     }
 
-    /** Records that all entries up to {@code lsn} are committed and durable in the log. A lower LSN than the current one is ignored. */
+    /**
+     * Records that all entries up to {@code lsn} are committed and durable in the log. A lower LSN
+     * than the current one is ignored.
+     */
     void advance(Lsn lsn) throws IOException {
         if (lsn.compareTo(committed) <= 0) return;
         ByteBuffer slot = slot(writes + 1, lsn);
@@ -97,7 +112,11 @@ public final class CommitLsnFile implements AutoCloseable {
     }
 
     private static ByteBuffer slot(long writes, Lsn lsn) {
-        ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(writes).putLong(lsn.value());
+        ByteBuffer slot =
+                ByteBuffer.allocate(SLOT_BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putLong(writes)
+                        .putLong(lsn.value());
         return slot.putInt(crc(slot, 0)).flip();
     }
 

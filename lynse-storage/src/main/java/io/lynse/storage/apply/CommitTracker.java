@@ -3,11 +3,17 @@ package io.lynse.storage.apply;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.DataDirectory;
-import java.io.IOException;
-import java.nio.file.Path;
+
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the committed LSN under the current {@link CommitRule}. A committed entry stays committed, and only committed entries are applied. Guarded by the lock of the {@link ApplyThread}. Methods that access the file are called only on that thread. */
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Tracks the committed LSN under the current {@link CommitRule}. A committed entry stays committed,
+ * and only committed entries are applied. Guarded by the lock of the {@link ApplyThread}. Methods
+ * that access the file are called only on that thread.
+ */
 public final class CommitTracker implements AutoCloseable {
 
     public static final String FILE_NAME = "committed";
@@ -18,7 +24,8 @@ public final class CommitTracker implements AutoCloseable {
     private Lsn reportedCommit;
     private Lsn stopAt = Lsn.NONE;
 
-    private CommitTracker(Path file, @Nullable CommitLsnFile lsnFile, Lsn durable, Lsn reportedCommit) {
+    private CommitTracker(
+            Path file, @Nullable CommitLsnFile lsnFile, Lsn durable, Lsn reportedCommit) {
         this.file = file;
         this.lsnFile = lsnFile;
         this.durable = durable;
@@ -36,9 +43,18 @@ public final class CommitTracker implements AutoCloseable {
         CommitLsnFile lsnFile = CommitLsnFile.open(file);
         if (lsnFile.committed().compareTo(durable) > 0) {
             lsnFile.close();
-            throw new CorruptReplicaException("the log ends at LSN " + durable + ", but entries up to LSN " + lsnFile.committed() + " are committed: log files are missing");
+            throw new CorruptReplicaException(
+                    "the log ends at LSN "
+                            + durable
+                            + ", but entries up to LSN "
+                            + lsnFile.committed()
+                            + " are committed: log files are missing");
         }
-        return new CommitTracker(file, lsnFile, durable, lsnFile.committed().compareTo(applied) > 0 ? lsnFile.committed() : applied);
+        return new CommitTracker(
+                file,
+                lsnFile,
+                durable,
+                lsnFile.committed().compareTo(applied) > 0 ? lsnFile.committed() : applied);
     }
 
     /**
@@ -67,7 +83,10 @@ public final class CommitTracker implements AutoCloseable {
         return lsnFile == null || durable.compareTo(reportedCommit) < 0 ? durable : reportedCommit;
     }
 
-    /** Returns the last entry that is known to be committed, even if it is not locally durable yet. It is never truncated. */
+    /**
+     * Returns the last entry that is known to be committed, even if it is not locally durable yet.
+     * It is never truncated.
+     */
     Lsn knownCommitted() {
         return lsnFile == null ? durable : reportedCommit;
     }
@@ -76,7 +95,10 @@ public final class CommitTracker implements AutoCloseable {
         if (upTo.compareTo(durable) > 0) durable = upTo;
     }
 
-    /** Records the commit LSN reported by replication. It has an effect only under {@link CommitRule.WhenReplicated}. */
+    /**
+     * Records the commit LSN reported by replication. It has an effect only under {@link
+     * CommitRule.WhenReplicated}.
+     */
     void reportedCommit(Lsn upTo) {
         if (upTo.compareTo(reportedCommit) > 0) reportedCommit = upTo;
     }
@@ -100,7 +122,10 @@ public final class CommitTracker implements AutoCloseable {
         if (lsnFile != null) lsnFile.advance(committed);
     }
 
-    /** Durably changes the commit rule. Before a change to {@link CommitRule.WhenReplicated}, every entry in the log must be durable and committed. */
+    /**
+     * Durably changes the commit rule. Before a change to {@link CommitRule.WhenReplicated}, every
+     * entry in the log must be durable and committed.
+     */
     void changeRule(CommitRule rule) {
         if (rule.equals(rule())) return;
         switch (rule) {

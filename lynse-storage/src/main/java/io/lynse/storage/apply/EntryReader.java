@@ -9,14 +9,19 @@ import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.log.LogEntry;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.WriteAheadLog;
-import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 
-/** Reads and decodes entries from the log. It is optimized for sequential access. Not thread-safe. */
+import java.util.Objects;
+
+/**
+ * Reads and decodes entries from the log. It is optimized for sequential access. Not thread-safe.
+ */
 public final class EntryReader implements AutoCloseable {
 
     /** A decoded entry. Closing it frees the memory of its vectors. */
-    record LoadedEntry(DecodedEntry decoded, int payloadBytes, RequestMemory memory) implements AutoCloseable {
+    record LoadedEntry(DecodedEntry decoded, int payloadBytes, RequestMemory memory)
+            implements AutoCloseable {
         @Override
         public void close() {
             memory.close();
@@ -49,7 +54,10 @@ public final class EntryReader implements AutoCloseable {
         }
         var memory = new RequestMemory(UNLIMITED, UNLIMITED);
         try {
-            LogEntry entry = Objects.requireNonNull(current.next(memory::allocate), () -> "entry " + lsn + " is not in the log");
+            LogEntry entry =
+                    Objects.requireNonNull(
+                            current.next(memory::allocate),
+                            () -> "entry " + lsn + " is not in the log");
             next = lsn.next();
             return decode(entry, memory);
         } catch (RuntimeException failed) {
@@ -60,10 +68,20 @@ public final class EntryReader implements AutoCloseable {
 
     private LoadedEntry decode(LogEntry entry, RequestMemory memory) {
         if (!format.supports(entry.type(), entry.version())) {
-            throw new StorageOpenException("the log entry at LSN " + entry.lsn() + " has type " + entry.type() + " and version " + entry.version()
-                    + ", which this build does not support; run the newer version of Lynse that wrote it");
+            throw new StorageOpenException(
+                    "the log entry at LSN "
+                            + entry.lsn()
+                            + " has type "
+                            + entry.type()
+                            + " and version "
+                            + entry.version()
+                            + ", which this build does not support; run the newer version of Lynse"
+                            + " that wrote it");
         }
-        return new LoadedEntry(format.decodeEntry(entry.type(), entry.version(), entry.payload()), entry.payload().remaining(), memory);
+        return new LoadedEntry(
+                format.decodeEntry(entry.type(), entry.version(), entry.payload()),
+                entry.payload().remaining(),
+                memory);
     }
 
     @Override

@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Limits the bytes of entries that are accepted but not yet applied. An entry larger than the whole budget is admitted when the queue is empty. Waiters are served in FIFO order, so that a stream of small entries cannot starve a large one. */
+/**
+ * Limits the bytes of entries that are accepted but not yet applied. An entry larger than the whole
+ * budget is admitted when the queue is empty. Waiters are served in FIFO order, so that a stream of
+ * small entries cannot starve a large one.
+ */
 public final class QueueBudget {
 
     private static final int UNIT = 1024; // bytes per permit, because the permit count is an int

@@ -16,21 +16,26 @@ import io.lynse.storage.log.LogPin;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.wire.v1.EntryType;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
- * An engine's log as the replication protocol uses it: entries are appended here (by {@link #append}) or taken over from
- * another member, become durable, become committed when the protocol says so, and are then applied. Only what is not committed
- * can be removed. Safe for use by several threads; calls that wait for the disk are marked.
+ * An engine's log as the replication protocol uses it: entries are appended here (by {@link
+ * #append}) or taken over from another member, become durable, become committed when the protocol
+ * says so, and are then applied. Only what is not committed can be removed. Safe for use by several
+ * threads; calls that wait for the disk are marked.
  *
- * <p>This is the log itself, on disk. The {@code MemberLog} of the shard service's package {@code replication} is what the pure protocol
- * remembers of it; the shell around the protocol carries its effects out here.
+ * <p>This is the log itself, on disk. The {@code MemberLog} of the shard service's package {@code
+ * replication} is what the pure protocol remembers of it; the shell around the protocol carries its
+ * effects out here.
  *
- * <p>Whether an entry may be taken over or committed is the protocol's to decide (fencing, reconciliation, who has it); here
- * it is upheld that LSNs have no gaps, that epochs never fall, that what is committed stays, and that nothing else is applied.
+ * <p>Whether an entry may be taken over or committed is the protocol's to decide (fencing,
+ * reconciliation, who has it); here it is upheld that LSNs have no gaps, that epochs never fall,
+ * that what is committed stays, and that nothing else is applied.
  */
 public final class ReplicatedLog {
 
@@ -43,7 +48,13 @@ public final class ReplicatedLog {
     private final Applier applier;
     private final ChecksumWorker checksumWorker;
 
-    public ReplicatedLog(WriteAheadLog wal, WritePipeline pipeline, ApplyThread applyThread, CommitTracker commitTracker, Applier applier, ChecksumWorker checksumWorker) {
+    public ReplicatedLog(
+            WriteAheadLog wal,
+            WritePipeline pipeline,
+            ApplyThread applyThread,
+            CommitTracker commitTracker,
+            Applier applier,
+            ChecksumWorker checksumWorker) {
         this.wal = wal;
         this.pipeline = pipeline;
         this.applyThread = applyThread;
@@ -56,12 +67,19 @@ public final class ReplicatedLog {
         return applyThread.rule();
     }
 
-    /** Durably changes the commit rule, which also applies after a restart. All entries appended before the call become durable and committed. Blocks on disk I/O. */
+    /**
+     * Durably changes the commit rule, which also applies after a restart. All entries appended
+     * before the call become durable and committed. Blocks on disk I/O.
+     */
     public void setCommitRule(CommitRule rule) {
-        pipeline.runExclusively(() -> {
-            wal.sync(wal.lastLsn()).join();
-            applyThread.runBetweenEntries(() -> applyThread.updateAndSignal(() -> commitTracker.changeRule(rule)));
-        });
+        pipeline.runExclusively(
+                () -> {
+                    wal.sync(wal.lastLsn()).join();
+                    applyThread.runBetweenEntries(
+                            () ->
+                                    applyThread.updateAndSignal(
+                                            () -> commitTracker.changeRule(rule)));
+                });
     }
 
     /** Returns the LSN of the first readable entry, or the next LSN if there is none. */
@@ -71,7 +89,9 @@ public final class ReplicatedLog {
 
     /**
      * An entry turned out to be unreadable.
-     * @return whether that concerns followers alone, see {@link io.lynse.storage.log.Retention#skipCorruptEntry}
+     *
+     * @return whether that concerns followers alone, see {@link
+     *     io.lynse.storage.log.Retention#skipCorruptEntry}
      */
     public boolean skipCorruptEntry(Lsn corrupt) {
         return wal.retention().skipCorruptEntry(corrupt);
@@ -86,7 +106,9 @@ public final class ReplicatedLog {
         return wal.durableLsn();
     }
 
-    /** Returns the LSN of the last entry that may be applied: it is committed and locally durable. */
+    /**
+     * Returns the LSN of the last entry that may be applied: it is committed and locally durable.
+     */
     public Lsn committedLsn() {
         return applyThread.readUnderLock(commitTracker::committed);
     }
@@ -95,7 +117,10 @@ public final class ReplicatedLog {
         return applier.appliedLsn();
     }
 
-    /** Returns the epochs of this log with their last LSNs, in ascending order. Two members compare these before one truncates its log. */
+    /**
+     * Returns the epochs of this log with their last LSNs, in ascending order. Two members compare
+     * these before one truncates its log.
+     */
     public List<EpochEnd> epochs() {
         return wal.epochs();
     }
@@ -106,16 +131,20 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Begins to append an entry received from another member, frame by frame. The returned appender reports the progress. The entry is fsynced after {@link #requestSync}. Blocks until buffer space is available.
+     * Begins to append an entry received from another member, frame by frame. The returned appender
+     * reports the progress. The entry is fsynced after {@link #requestSync}. Blocks until buffer
+     * space is available.
      *
      * @param lsn the LSN that follows {@link #lastLsn}
-     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is older than the log's last epoch
+     * @throws IllegalArgumentException if the LSN is not the next one, or the epoch is older than
+     *     the log's last epoch
      */
     public EntryAppender begin(Lsn lsn, Epoch epoch, int type, int version, long payloadBytes) {
         EntryAppender entry = wal.begin(epoch, type, version, payloadBytes);
         if (entry.lsn().equals(lsn)) return entry;
         entry.close();
-        throw new IllegalArgumentException("entry " + lsn + " does not follow the log, whose next LSN is " + entry.lsn());
+        throw new IllegalArgumentException(
+                "entry " + lsn + " does not follow the log, whose next LSN is " + entry.lsn());
     }
 
     /**
@@ -131,10 +160,11 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Makes room for an entry of this node's own, waiting a while. The caller closes what it gets if it does not come to {@link #append}.
+     * Makes room for an entry of this node's own, waiting a while. The caller closes what it gets
+     * if it does not come to {@link #append}.
      *
-     * @throws LynseException Overloaded if the queue is full, Unavailable if the disk or the collection cannot take the
-     *         entry, InvalidArgument if the payload is malformed
+     * @throws LynseException Overloaded if the queue is full, Unavailable if the disk or the
+     *     collection cannot take the entry, InvalidArgument if the payload is malformed
      */
     public AdmittedEntry admit(ParsedEntry entry) {
         AdmittedEntry admitted = pipeline.admit(entry);
@@ -145,11 +175,13 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Appends an entry of this node's own. It is forced when {@link #requestSync} is called. One that repeats another, by its write id, is
-     * appended all the same; when it is applied it changes nothing and has the other's result.
+     * Appends an entry of this node's own. It is forced when {@link #requestSync} is called. One
+     * that repeats another, by its write id, is appended all the same; when it is applied it
+     * changes nothing and has the other's result.
      *
      * @param lsn the one behind {@link #lastLsn}
-     * @return completes when it is applied, on the thread that applies; fails with OutcomeUnknown when it was truncated or the disk failed
+     * @return completes when it is applied, on the thread that applies; fails with OutcomeUnknown
+     *     when it was truncated or the disk failed
      * @throws IllegalStateException if the LSN is another
      * @throws io.lynse.storage.log.LogFailedException if the log takes nothing any more
      */
@@ -158,15 +190,24 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Appends an entry at which every member computes a checksum of its rows, and requests an fsync. Does not wait for the entry.
+     * Appends an entry at which every member computes a checksum of its rows, and requests an
+     * fsync. Does not wait for the entry.
      *
      * @param lsn the LSN that follows {@link #lastLsn}
      */
     public void appendChecksumEntry(Lsn lsn, Epoch epoch) {
-        append(lsn, epoch, EntryType.SUM_ROWS_VALUE, CHECKSUM_ENTRY_VERSION, ByteBuffer.allocate(0));
+        append(
+                lsn,
+                epoch,
+                EntryType.SUM_ROWS_VALUE,
+                CHECKSUM_ENTRY_VERSION,
+                ByteBuffer.allocate(0));
     }
 
-    /** Returns the result for a retried request, which completes when the first attempt is applied. Returns null if the write id is unknown. */
+    /**
+     * Returns the result for a retried request, which completes when the first attempt is applied.
+     * Returns null if the write id is unknown.
+     */
     public @Nullable CompletableFuture<ApplyResult> duplicateResult(ParsedEntry entry) {
         return pipeline.duplicateResult(entry.decoded());
     }
@@ -176,7 +217,10 @@ public final class ReplicatedLog {
         applyThread.setAppliedListener(listener);
     }
 
-    /** Sets the listener for the checksum at each checksum entry. Without a listener, no checksums are computed. */
+    /**
+     * Sets the listener for the checksum at each checksum entry. Without a listener, no checksums
+     * are computed.
+     */
     public void setChecksumListener(ChecksumListener listener) {
         checksumWorker.setListener(listener);
     }
@@ -186,7 +230,10 @@ public final class ReplicatedLog {
         return wal.isStalled();
     }
 
-    /** Requests an fsync of all appended entries. Durability listeners are notified when it completes. */
+    /**
+     * Requests an fsync of all appended entries. Durability listeners are notified when it
+     * completes.
+     */
     public void requestSync() {
         wal.requestSync();
     }
@@ -201,47 +248,67 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Marks all entries up to {@code lsn} as committed. Each is applied once it is locally durable. An LSN below the current commit LSN is ignored.
+     * Marks all entries up to {@code lsn} as committed. Each is applied once it is locally durable.
+     * An LSN below the current commit LSN is ignored.
      *
-     * @throws IllegalArgumentException if the entry is not in this log, because a different entry could later get that LSN
+     * @throws IllegalArgumentException if the entry is not in this log, because a different entry
+     *     could later get that LSN
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void commitUpTo(Lsn lsn) {
-        pipeline.runExclusively(() -> {
-            requireExternalCommitRule();
-            if (lsn.compareTo(wal.lastLsn()) > 0) throw new IllegalArgumentException("entry " + lsn + " is not in the log, which ends at " + wal.lastLsn());
-            applyThread.updateAndSignal(() -> commitTracker.reportedCommit(lsn));
-        });
+        pipeline.runExclusively(
+                () -> {
+                    requireExternalCommitRule();
+                    if (lsn.compareTo(wal.lastLsn()) > 0) {
+                        throw new IllegalArgumentException(
+                                "entry "
+                                        + lsn
+                                        + " is not in the log, which ends at "
+                                        + wal.lastLsn());
+                    }
+                    applyThread.updateAndSignal(() -> commitTracker.reportedCommit(lsn));
+                });
     }
 
     /**
-     * Durably removes the entries from {@code lsn} on. Requests that wait for one of them fail with an unknown outcome.
+     * Durably removes the entries from {@code lsn} on. Requests that wait for one of them fail with
+     * an unknown outcome.
      *
-     * @throws IllegalArgumentException if one of the entries is committed, or {@code lsn} is neither in the log nor the next LSN
+     * @throws IllegalArgumentException if one of the entries is committed, or {@code lsn} is
+     *     neither in the log nor the next LSN
      * @throws IllegalStateException under {@link CommitRule.WhenDurable}
      */
     public void truncateFrom(Lsn lsn) {
-        pipeline.runExclusively(() -> {
-            requireExternalCommitRule();
-            Lsn settled = applyThread.readUnderLock(commitTracker::knownCommitted);
-            if (lsn.compareTo(settled) <= 0) {
-                throw new IllegalArgumentException("cannot truncate from " + lsn + ": entries up to " + settled + " are committed");
-            }
-            wal.truncateFrom(lsn);
-            applyThread.truncated(lsn);
-        });
+        pipeline.runExclusively(
+                () -> {
+                    requireExternalCommitRule();
+                    Lsn settled = applyThread.readUnderLock(commitTracker::knownCommitted);
+                    if (lsn.compareTo(settled) <= 0) {
+                        throw new IllegalArgumentException(
+                                "cannot truncate from "
+                                        + lsn
+                                        + ": entries up to "
+                                        + settled
+                                        + " are committed");
+                    }
+                    wal.truncateFrom(lsn);
+                    applyThread.truncated(lsn);
+                });
     }
 
     /**
-     * From now on the log is kept for this follower, as far as the {@link io.lynse.storage.log.RetentionLimits} allow. A start forgets all
-     * followers: they are to be registered right behind it, before the first checkpoint trims. Registering twice changes nothing.
+     * From now on the log is kept for this follower, as far as the {@link
+     * io.lynse.storage.log.RetentionLimits} allow. A start forgets all followers: they are to be
+     * registered right behind it, before the first checkpoint trims. Registering twice changes
+     * nothing.
      */
     public void registerFollower(NodeId member) {
         wal.retention().register(member);
     }
 
     /**
-     * Records that a registered follower, whose log was reconciled with this one, has fsynced all entries up to an LSN.
+     * Records that a registered follower, whose log was reconciled with this one, has fsynced all
+     * entries up to an LSN.
      *
      * @param upTo may be lower than before if the follower truncated its log
      */
@@ -255,7 +322,9 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Keeps the log from an entry on while a follower is filled from files; see {@link io.lynse.storage.log.Retention#pin}.
+     * Keeps the log from an entry on while a follower is filled from files; see {@link
+     * io.lynse.storage.log.Retention#pin}.
+     *
      * @throws io.lynse.storage.log.LogTrimmedException if the entry is gone
      */
     public LogPin pin(Lsn from, String owner, String reason, Runnable onExpiry) {
@@ -263,6 +332,10 @@ public final class ReplicatedLog {
     }
 
     private void requireExternalCommitRule() {
-        if (rule() instanceof CommitRule.WhenDurable) throw new IllegalStateException("not allowed on a standalone node, where entries are committed as soon as they are durable");
+        if (rule() instanceof CommitRule.WhenDurable) {
+            throw new IllegalStateException(
+                    "not allowed on a standalone node, where entries are committed as soon as they"
+                            + " are durable");
+        }
     }
 }

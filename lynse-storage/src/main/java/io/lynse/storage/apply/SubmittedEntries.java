@@ -4,13 +4,19 @@ import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.WriteId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
-/** Tracks the locally submitted entries that are not applied yet, with their futures. Guarded by the lock of {@link ApplyThread}, except for {@link #inFlight} and the completion of futures, which happen outside the lock. */
+/**
+ * Tracks the locally submitted entries that are not applied yet, with their futures. Guarded by the
+ * lock of {@link ApplyThread}, except for {@link #inFlight} and the completion of futures, which
+ * happen outside the lock.
+ */
 final class SubmittedEntries {
 
     private final QueueBudget budget;
@@ -29,10 +35,15 @@ final class SubmittedEntries {
     /** Adds an entry, whose LSN must be higher than all others. */
     void add(SubmittedEntry entry) {
         waiting.add(entry);
-        if (!entry.decoded().writeId().equals(WriteId.NONE)) inFlight.put(entry.decoded().writeId(), entry);
+        if (!entry.decoded().writeId().equals(WriteId.NONE)) {
+            inFlight.put(entry.decoded().writeId(), entry);
+        }
     }
 
-    /** Removes and returns the first entry if it has this LSN. Returns null if that entry was not submitted locally. */
+    /**
+     * Removes and returns the first entry if it has this LSN. Returns null if that entry was not
+     * submitted locally.
+     */
     @Nullable SubmittedEntry take(Lsn lsn) {
         SubmittedEntry first = waiting.peekFirst();
         return first != null && first.lsn().equals(lsn) ? waiting.removeFirst() : null;
@@ -40,7 +51,8 @@ final class SubmittedEntries {
 
     /** Removes and returns the entries from this LSN on. */
     List<SubmittedEntry> takeFrom(Lsn lsn) {
-        List<SubmittedEntry> taken = waiting.stream().filter(entry -> entry.lsn().compareTo(lsn) >= 0).toList();
+        List<SubmittedEntry> taken =
+                waiting.stream().filter(entry -> entry.lsn().compareTo(lsn) >= 0).toList();
         waiting.removeIf(entry -> entry.lsn().compareTo(lsn) >= 0);
         return taken;
     }

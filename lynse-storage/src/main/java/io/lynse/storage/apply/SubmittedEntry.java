@@ -3,6 +3,7 @@ package io.lynse.storage.apply;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;
+
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,4 +12,5 @@ import java.util.concurrent.CompletableFuture;
  * @param bytes the queue capacity reserved for the entry
  * @param result completes when the entry is applied
  */
-record SubmittedEntry(Lsn lsn, DecodedEntry decoded, long bytes, CompletableFuture<ApplyResult> result) {}
+record SubmittedEntry(
+        Lsn lsn, DecodedEntry decoded, long bytes, CompletableFuture<ApplyResult> result) {}

@@ -15,21 +15,28 @@ import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.WriteAheadLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The write path. The submitting thread parses an entry and appends it to the log. The log fsyncs concurrent entries together, and {@link ApplyThread} applies each entry once it is committed. The log fsyncs the next batch while the previous one is applied.
+ * The write path. The submitting thread parses an entry and appends it to the log. The log fsyncs
+ * concurrent entries together, and {@link ApplyThread} applies each entry once it is committed. The
+ * log fsyncs the next batch while the previous one is applied.
  *
- * <p>A retry with the same write id is not appended again. It waits for the first attempt or receives the cached result.
+ * <p>A retry with the same write id is not appended again. It waits for the first attempt or
+ * receives the cached result.
  *
- * <p>The queue is bounded in bytes. After a disk failure the pipeline rejects new entries, and entries that may or may not be on disk fail with an unknown outcome.
+ * <p>The queue is bounded in bytes. After a disk failure the pipeline rejects new entries, and
+ * entries that may or may not be on disk fail with an unknown outcome.
  */
 public final class WritePipeline implements AutoCloseable {
 
-    private static final String MEMBER_WRITE_MESSAGE = "this node is a member of a shard group: writes must go through the group's primary";
+    private static final String MEMBER_WRITE_MESSAGE =
+            "this node is a member of a shard group: writes must go through the group's primary";
     static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int ENTRY_OVERHEAD_BYTES = 1024; // approximate object overhead per entry
 
@@ -40,10 +47,17 @@ public final class WritePipeline implements AutoCloseable {
     private final QueueBudget budget;
     private final Duration queueWait;
     private final DiskGuard disk;
-    private final ReentrantLock appendLock = new ReentrantLock(); // keeps the apply queue in log order, and blocks appends during truncation
+    // Keeps the apply queue in log order, and blocks appends during truncation.
+    private final ReentrantLock appendLock = new ReentrantLock();
     private boolean stopped;
 
-    public WritePipeline(WriteAheadLog wal, Applier applier, ApplyThread applyThread, DatasetFiles files, QueueBudget budget, Duration queueWait,
+    public WritePipeline(
+            WriteAheadLog wal,
+            Applier applier,
+            ApplyThread applyThread,
+            DatasetFiles files,
+            QueueBudget budget,
+            Duration queueWait,
             DiskGuard disk) {
         this.wal = wal;
         this.applier = applier;
@@ -67,23 +81,32 @@ public final class WritePipeline implements AutoCloseable {
         return result;
     }
 
-    /** Waits a limited time for space in the queue. @throws LynseException if the entry is rejected; nothing was appended */
+    /**
+     * Waits a limited time for space in the queue. @throws LynseException if the entry is rejected;
+     * nothing was appended
+     */
     AdmittedEntry admit(ParsedEntry entry) {
         LynseError invalid = entry.decoded().entry().invalidReason();
         if (invalid != null) throw new LynseException(invalid);
-        if (wal.isStalled()) throw new LynseException(logStalledError()); // checked again later; failing here avoids queuing behind a blocked append
+        // Checked again later; failing here avoids queuing behind a blocked append.
+        if (wal.isStalled()) throw new LynseException(logStalledError());
         long bytes = entry.payload().remaining() + (long) ENTRY_OVERHEAD_BYTES;
         try {
-            if (!budget.acquire(bytes, queueWait)) throw new LynseException(new LynseError.Overloaded("too many writes are waiting", RETRY_AFTER));
+            if (!budget.acquire(bytes, queueWait)) {
+                throw new LynseException(
+                        new LynseError.Overloaded("too many writes are waiting", RETRY_AFTER));
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new LynseException(unavailable("the write was interrupted before it was appended"), interrupted);
+            throw new LynseException(
+                    unavailable("the write was interrupted before it was appended"), interrupted);
         }
         return new AdmittedEntry(entry, bytes, budget);
     }
 
     /**
-     * Appends an entry at the given LSN, even if it is a duplicate. Duplicates are detected when they are applied.
+     * Appends an entry at the given LSN, even if it is a duplicate. Duplicates are detected when
+     * they are applied.
      *
      * @return a future that completes when the entry is applied, or fails with OutcomeUnknown
      * @throws IllegalStateException if {@code lsn} is not the next LSN of the log
@@ -95,7 +118,13 @@ public final class WritePipeline implements AutoCloseable {
         appendLock.lock();
         try {
             if (stopped) throw new IllegalStateException("the node is stopping");
-            if (!wal.lastLsn().next().equals(lsn)) throw new IllegalStateException("entry " + lsn + " does not follow the log, which ends at " + wal.lastLsn());
+            if (!wal.lastLsn().next().equals(lsn)) {
+                throw new IllegalStateException(
+                        "entry "
+                                + lsn
+                                + " does not follow the log, which ends at "
+                                + wal.lastLsn());
+            }
             append(epoch, entry);
             admitted.markAppended();
             applyThread.add(new SubmittedEntry(lsn, entry.decoded(), admitted.bytes(), result));
@@ -109,12 +138,15 @@ public final class WritePipeline implements AutoCloseable {
     @Nullable LynseError rejectionReason(ParsedEntry entry) {
         String failure = applyThread.failure();
         if (failure == null) failure = collectionFailure(entry.decoded().entry());
-        return failure != null ? unavailable(failure) : diskSpaceError(entry.decoded().entry(), entry.payload().remaining());
+        return failure != null
+                ? unavailable(failure)
+                : diskSpaceError(entry.decoded().entry(), entry.payload().remaining());
     }
 
     /** Returns whether an entry with this write id is in flight or in the deduplication table. */
     public boolean isKnownWriteId(WriteId id) {
-        return applyThread.inFlight(id) != null || applier.memory().find(id, wal.lastLsn().next()) != null;
+        return applyThread.inFlight(id) != null
+                || applier.memory().find(id, wal.lastLsn().next()) != null;
     }
 
     /** Runs a task while {@link #submit} is blocked from appending. */
@@ -146,12 +178,15 @@ public final class WritePipeline implements AutoCloseable {
      *
      * @param appended the future to return if this call appends the entry
      */
-    private CompletableFuture<ApplyResult> append(Epoch epoch, ParsedEntry entry, long bytes, CompletableFuture<ApplyResult> appended) {
+    private CompletableFuture<ApplyResult> append(
+            Epoch epoch, ParsedEntry entry, long bytes, CompletableFuture<ApplyResult> appended) {
         DecodedEntry decoded = entry.decoded();
         appendLock.lock();
         try {
             if (stopped) return rejected(unavailable("the node is stopping"));
-            if (applyThread.rule() instanceof CommitRule.WhenReplicated) return rejected(new LynseError.Conflict(MEMBER_WRITE_MESSAGE));
+            if (applyThread.rule() instanceof CommitRule.WhenReplicated) {
+                return rejected(new LynseError.Conflict(MEMBER_WRITE_MESSAGE));
+            }
             Epoch last = wal.lastEpoch();
             if (epoch.compareTo(last) < 0) return rejected(new LynseError.StaleEpoch(epoch, last));
             CompletableFuture<ApplyResult> duplicateResult = duplicateResult(decoded);
@@ -159,7 +194,8 @@ public final class WritePipeline implements AutoCloseable {
             LynseError rejectionReason = rejectionReason(entry);
             if (rejectionReason != null) return rejected(rejectionReason);
             Lsn lsn = append(epoch, entry);
-            // The entry may now be on disk, so any later failure is reported through the future as an unknown outcome.
+            // The entry may now be on disk, so any later failure is reported through the future as
+            // an unknown outcome.
             applyThread.add(new SubmittedEntry(lsn, decoded, bytes, appended));
             wal.requestSync();
             return appended;
@@ -183,19 +219,30 @@ public final class WritePipeline implements AutoCloseable {
 
     /** Returns the result for a retried request, or null if this is the first attempt. */
     @Nullable CompletableFuture<ApplyResult> duplicateResult(DecodedEntry decoded) {
-        // The order matters: an entry enters the deduplication table before it leaves the in-flight map.
+        // The order matters: an entry enters the deduplication table before it leaves the in-flight
+        // map.
         SubmittedEntry first = applyThread.inFlight(decoded.writeId());
-        if (first != null) return first.decoded().digest() == decoded.digest() ? first.result() : rejected(new LynseError.KeyReused());
+        if (first != null) {
+            return first.decoded().digest() == decoded.digest()
+                    ? first.result()
+                    : rejected(new LynseError.KeyReused());
+        }
         CachedResult cached = applier.memory().find(decoded.writeId(), wal.lastLsn().next());
         if (cached == null) return null;
         if (cached.isUnresolved()) {
-            return rejected(new LynseError.OutcomeUnknown("the write is in the log but has not been applied: " + collectionFailure(decoded.entry())));
+            return rejected(
+                    new LynseError.OutcomeUnknown(
+                            "the write is in the log but has not been applied: "
+                                    + collectionFailure(decoded.entry())));
         }
-        return CompletableFuture.completedFuture(cached.resultFor(decoded, applier.state().catalog()::describe));
+        return CompletableFuture.completedFuture(
+                cached.resultFor(decoded, applier.state().catalog()::describe));
     }
 
     private static LynseError logStalledError() {
-        return unavailable("the disk of this node is full and the log cannot grow; writes resume automatically when space is freed");
+        return unavailable(
+                "the disk of this node is full and the log cannot grow; writes resume automatically"
+                        + " when space is freed");
     }
 
     private @Nullable LynseError diskSpaceError(Operation entry, int bytes) {

@@ -1,6 +1,7 @@
 package io.lynse.storage.checkpoint;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.apply.AppliedState;
@@ -14,6 +15,7 @@ import io.lynse.storage.directory.CorruptReplicaException;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.v1.CatalogCollection;
 import io.lynse.wire.v1.CatalogState;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +29,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The catalog file, which is always replaced atomically. Numbers are little-endian.
+ *
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
@@ -40,17 +43,26 @@ public final class CatalogFile {
     /**
      * @param flushedLsns for each collection, the LSN up to which its files contain all entries
      * @param logFrom in a pinned catalog, the first log entry that it needs
-     * @param commits in a pinned catalog, the generation of each collection's Lucene commit, or 0 if it has none
+     * @param commits in a pinned catalog, the generation of each collection's Lucene commit, or 0
+     *     if it has none
      */
-    public record Content(Applier.Image applied, Map<CollectionId, Lsn> flushedLsns, Lsn logFrom, Map<CollectionId, Long> commits) {
+    public record Content(
+            Applier.Image applied,
+            Map<CollectionId, Lsn> flushedLsns,
+            Lsn logFrom,
+            Map<CollectionId, Long> commits) {
 
         public AppliedState state() {
             return applied.state();
         }
 
-        /** Returns the LSN up to which the catalog and the files of all collections contain every entry. */
+        /**
+         * Returns the LSN up to which the catalog and the files of all collections contain every
+         * entry.
+         */
         public Lsn covered() {
-            return state().catalog().coveredByAll(state().lsn(), id -> flushedLsns.getOrDefault(id, Lsn.NONE));
+            return state().catalog()
+                    .coveredByAll(state().lsn(), id -> flushedLsns.getOrDefault(id, Lsn.NONE));
         }
     }
 
@@ -66,32 +78,48 @@ public final class CatalogFile {
         this.format = format;
     }
 
-    /** @throws java.io.UncheckedIOException on an I/O error */
+    /**
+     * @throws java.io.UncheckedIOException on an I/O error
+     */
     void write(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn) {
         write(applied, flushedLsn, Lsn.NONE, _ -> 0L);
     }
 
-    /** Writes the catalog with the additional fields of a pinned checkpoint. See {@link Content}. */
-    void write(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn, Lsn logFrom, Function<CollectionId, Long> commit) {
+    /**
+     * Writes the catalog with the additional fields of a pinned checkpoint. See {@link Content}.
+     */
+    void write(
+            Applier.Image applied,
+            Function<CollectionId, Lsn> flushedLsn,
+            Lsn logFrom,
+            Function<CollectionId, Long> commit) {
         AtomicFile.write(file, encode(applied, flushedLsn, logFrom, commit));
     }
 
     /** Encodes a catalog file. */
-    public static byte[] encode(Applier.Image applied, Function<CollectionId, Lsn> flushedLsn, Lsn logFrom, Function<CollectionId, Long> commit) {
+    public static byte[] encode(
+            Applier.Image applied,
+            Function<CollectionId, Lsn> flushedLsn,
+            Lsn logFrom,
+            Function<CollectionId, Long> commit) {
         AppliedState state = applied.state();
-        var out = CatalogState.newBuilder()
-                .setLsn(state.lsn().value())
-                .setLargestStamp(state.largestStamp())
-                .setLogFromLsn(logFrom.value());
+        var out =
+                CatalogState.newBuilder()
+                        .setLsn(state.lsn().value())
+                        .setLargestStamp(state.largestStamp())
+                        .setLogFromLsn(logFrom.value());
         state.catalog().writeTo(out);
         for (CatalogCollection.Builder each : out.getCollectionsBuilderList()) {
             var id = new CollectionId(each.getCollectionId());
             each.setFoldedLsn(flushedLsn.apply(id).value()).setCommitGeneration(commit.apply(id));
         }
-        applied.memory().results().forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
+        applied.memory()
+                .results()
+                .forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
         applied.memory().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
         byte[] body = out.build().toByteArray();
-        ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer content =
+                ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
         return content.put(MAGIC).putInt(VERSION).putInt(crc(body)).put(body).array();
     }
 
@@ -111,16 +139,30 @@ public final class CatalogFile {
 
     private Content emptyContent() {
         var state = new AppliedState(Lsn.NONE, format.emptyCatalog(), 0);
-        return new Content(new Applier.Image(state, DeduplicationTable.Image.EMPTY), Map.of(), Lsn.NONE, Map.of());
+        return new Content(
+                new Applier.Image(state, DeduplicationTable.Image.EMPTY),
+                Map.of(),
+                Lsn.NONE,
+                Map.of());
     }
 
     private Content parse(byte[] content) {
-        if (content.length < HEADER_BYTES || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) throw corrupt("invalid file header");
-        ByteBuffer header = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
+        if (content.length < HEADER_BYTES
+                || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+            throw corrupt("invalid file header");
+        }
+        ByteBuffer header =
+                ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
         if (version != VERSION) {
-            throw new StorageOpenException("the catalog " + file + " has format version " + version + ", but this build supports version " + VERSION
-                    + "; run a newer version of Lynse");
+            throw new StorageOpenException(
+                    "the catalog "
+                            + file
+                            + " has format version "
+                            + version
+                            + ", but this build supports version "
+                            + VERSION
+                            + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
         if (header.getInt() != crc(body)) throw corrupt("checksum mismatch");
@@ -146,10 +188,15 @@ public final class CatalogFile {
         }
         DatasetCatalog catalog = format.decodeCatalog(state);
         var applied = new AppliedState(new Lsn(state.getLsn()), catalog, state.getLargestStamp());
-        var deduplicationTable = new DeduplicationTable.Image(
-                state.getRememberedList().stream().map(CachedResultCodec::decode).toList(),
-                state.getRepeatsList().stream().map(Lsn::new).toList());
-        return new Content(new Applier.Image(applied, deduplicationTable), flushedLsns, new Lsn(state.getLogFromLsn()), commits);
+        var deduplicationTable =
+                new DeduplicationTable.Image(
+                        state.getRememberedList().stream().map(CachedResultCodec::decode).toList(),
+                        state.getRepeatsList().stream().map(Lsn::new).toList());
+        return new Content(
+                new Applier.Image(applied, deduplicationTable),
+                flushedLsns,
+                new Lsn(state.getLogFromLsn()),
+                commits);
     }
 
     private CorruptReplicaException corrupt(String reason) {

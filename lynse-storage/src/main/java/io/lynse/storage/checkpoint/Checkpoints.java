@@ -14,6 +14,10 @@ import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.snapshot.SnapshotLease;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,27 +29,34 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Puts the applied state into files, so that the log before it may go. Order matters, because a crash may come between any two:
+ * Puts the applied state into files, so that the log before it may go. Order matters, because a
+ * crash may come between any two:
+ *
  * <ol>
  *   <li>every changed collection folds and forces its files, which do not count yet;
  *   <li>the catalog is taken at one LSN, at least that of every such collection, and written;
  *   <li>folders of dropped collections are deleted: no file speaks of them any more;
  *   <li>the collections' commits are finished, so none ever is ahead of the catalog;
- *   <li>the log lets go of what every collection and the catalog have, and nobody else needs ({@link io.lynse.storage.log.Retention}).
+ *   <li>the log lets go of what every collection and the catalog have, and nobody else needs
+ *       ({@link io.lynse.storage.log.Retention}).
  * </ol>
- * Runs when enough was applied, when time has passed, when asked, and (without commits) soon after a drop, for the space. One that
- * was asked for by a person is also pinned, between the commits and the log ({@link PinnedCheckpoint}); so is one that another node copies
- * ({@link SnapshotLease}).
+ *
+ * Runs when enough was applied, when time has passed, when asked, and (without commits) soon after
+ * a drop, for the space. One that was asked for by a person is also pinned, between the commits and
+ * the log ({@link PinnedCheckpoint}); so is one that another node copies ({@link SnapshotLease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Checkpoints.class);
 
-    private enum Action { NOTHING, TRIM, CATALOG, ALL }
+    private enum Action {
+        NOTHING,
+        TRIM,
+        CATALOG,
+        ALL
+    }
 
     private final CatalogFile file;
     private final PinnedCheckpoint pinned;
@@ -67,7 +78,8 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private volatile boolean unpinRequested;
     private volatile boolean trimDisabled;
     private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
-    private Lsn covered = Lsn.NONE; // The LSN that the last checkpoint covers. Guarded by checkpointLock.
+    // The LSN that the last checkpoint covers. Guarded by checkpointLock.
+    private Lsn covered = Lsn.NONE;
 
     private final TaskGroup tasks;
     private boolean started;
@@ -78,12 +90,15 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     /**
      * When checkpoints are taken, and how much log they leave.
      *
-     * @param interval    longest time between applying an entry and the checkpoint that covers it
+     * @param interval longest time between applying an entry and the checkpoint that covers it
      * @param logBytesMax applied payload bytes that trigger a checkpoint
      */
     public record Limits(Duration interval, long logBytesMax, RetentionLimits retention) {}
 
-    /** A checkpoint that another node is copying. Folders of collections that were dropped after it are kept. */
+    /**
+     * A checkpoint that another node is copying. Folders of collections that were dropped after it
+     * are kept.
+     */
     public interface Lease {
         Lsn checkpointLsn();
 
@@ -96,10 +111,19 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         Applier.Image capture();
     }
 
-    /** @param appliedLsn supplies the LSN up to which all entries are applied */
+    /**
+     * @param appliedLsn supplies the LSN up to which all entries are applied
+     */
     public Checkpoints(
-            CatalogFile file, PinnedCheckpoint pinned, DatasetFiles files, WriteAheadLog wal, DeduplicationTable deduplicationTable, Supplier<Lsn> appliedLsn,
-            Source source, Limits limits, TaskGroup tasks) {
+            CatalogFile file,
+            PinnedCheckpoint pinned,
+            DatasetFiles files,
+            WriteAheadLog wal,
+            DeduplicationTable deduplicationTable,
+            Supplier<Lsn> appliedLsn,
+            Source source,
+            Limits limits,
+            TaskGroup tasks) {
         this.file = file;
         this.pinned = pinned;
         this.files = files;
@@ -113,7 +137,9 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** @param initialCovered the LSN that the checkpoint on disk covers */
+    /**
+     * @param initialCovered the LSN that the checkpoint on disk covers
+     */
     public void start(Lsn initialCovered) {
         covered = initialCovered;
         lock.lock();
@@ -133,14 +159,18 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         try {
             boolean dropped = entry.dropsCollections();
             appliedBytes += payloadBytes;
-            if (appliedBytes >= logBytesMax) request(Action.ALL);
-            else if (dropped) request(Action.CATALOG);
+            if (appliedBytes >= logBytesMax) {
+                request(Action.ALL);
+            } else if (dropped) request(Action.CATALOG);
         } finally {
             lock.unlock();
         }
     }
 
-    /** Skips background checkpoints while the condition is true. Pins still expire, and the log is still trimmed. */
+    /**
+     * Skips background checkpoints while the condition is true. Pins still expire, and the log is
+     * still trimmed.
+     */
     public void pauseWhile(BooleanSupplier full) {
         diskFull = full;
     }
@@ -150,7 +180,11 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         diskLow = low;
     }
 
-    /** Permanently stops trimming the log, even when disk space is low. A node that is marked for rebuild serves no snapshots. Its log is then the only way for a lagging replica to catch up and preserve the writes that this node acknowledged. */
+    /**
+     * Permanently stops trimming the log, even when disk space is low. A node that is marked for
+     * rebuild serves no snapshots. Its log is then the only way for a lagging replica to catch up
+     * and preserve the writes that this node acknowledged.
+     */
     public void disableTrimming() {
         trimDisabled = true;
     }
@@ -165,7 +199,10 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** Frees disk space in the background: expires all pins, and takes a checkpoint if there is enough space for one. */
+    /**
+     * Frees disk space in the background: expires all pins, and takes a checkpoint if there is
+     * enough space for one.
+     */
     public void freeDiskSpace() {
         unpinRequested = true;
         requestCheckpoint();
@@ -183,7 +220,8 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     /**
      * Takes a checkpoint and calls {@code pin} after the commits, before the log is trimmed.
      *
-     * @param pin returns false if a collection was dropped meanwhile; it is then called again after another checkpoint
+     * @param pin returns false if a collection was dropped meanwhile; it is then called again after
+     *     another checkpoint
      */
     public void takeAndPin(Predicate<Applier.Image> pin) {
         checkpoint(source, pin);
@@ -219,7 +257,11 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** Runs a task that reopens collections, which deletes all their commits except the last. Pins are released first. No checkpoint runs during the task, because it would record partially replayed state as complete. */
+    /**
+     * Runs a task that reopens collections, which deletes all their commits except the last. Pins
+     * are released first. No checkpoint runs during the task, because it would record partially
+     * replayed state as complete.
+     */
     public void runUnpinned(Runnable reopening) {
         checkpointLock.lock();
         try {
@@ -230,13 +272,17 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** @param pin optionally pins the committed state. It returns false if one of the collections has been dropped in the meantime. */
+    /**
+     * @param pin optionally pins the committed state. It returns false if one of the collections
+     *     has been dropped in the meantime.
+     */
     private Lsn checkpoint(Source applied, Predicate<Applier.Image> pin) {
         checkpointLock.lock();
         try {
             resetAppliedBytes();
             WrittenCatalog written = commit(applied);
-            while (!pin.test(written.image)) written = commit(applied); // A collection was dropped concurrently, so try again.
+            // A collection was dropped concurrently, so try again.
+            while (!pin.test(written.image)) written = commit(applied);
             files.deleteDroppedFolders(written.image.state().lsn(), leasedLsns());
             covered = coveredOnDisk(written.image.state(), written.flushedLsns);
             trim();
@@ -248,20 +294,31 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     }
 
     /**
-     * Returns the LSN up to which recovery of the catalog and all collections no longer needs the log. A collection recovers from its commit's LSN or its LSN in the catalog, whichever is higher.
+     * Returns the LSN up to which recovery of the catalog and all collections no longer needs the
+     * log. A collection recovers from its commit's LSN or its LSN in the catalog, whichever is
+     * higher.
      *
      * @param state the state in the catalog on disk
      * @param flushedLsns each collection's flushed LSN in the catalog on disk
      */
     private Lsn coveredOnDisk(AppliedState state, Map<CollectionId, Lsn> flushedLsns) {
-        return state.catalog().coveredByAll(
-                state.lsn(), id -> Collections.max(List.of(flushedLsns.getOrDefault(id, Lsn.NONE), files.committedLsn(id))));
+        return state.catalog()
+                .coveredByAll(
+                        state.lsn(),
+                        id ->
+                                Collections.max(
+                                        List.of(
+                                                flushedLsns.getOrDefault(id, Lsn.NONE),
+                                                files.committedLsn(id))));
     }
 
     /** Trims the log entries that no recovery, follower or pin needs. */
     private void trim() {
         if (trimDisabled) return;
-        wal.retention().trimTo(covered.next(), diskLow.getAsBoolean() ? retention.withoutFollowers() : retention);
+        wal.retention()
+                .trimTo(
+                        covered.next(),
+                        diskLow.getAsBoolean() ? retention.withoutFollowers() : retention);
     }
 
     private WrittenCatalog commit(Source applied) {
@@ -284,22 +341,28 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         tasks.closeAndWait();
     }
 
-    /** @param flushedLsns each collection's flushed LSN as written to the catalog file. Only these durable values may be used to trim the log. */
+    /**
+     * @param flushedLsns each collection's flushed LSN as written to the catalog file. Only these
+     *     durable values may be used to trim the log.
+     */
     private record WrittenCatalog(Applier.Image image, Map<CollectionId, Lsn> flushedLsns) {}
 
     private WrittenCatalog writeCatalog(Source applied) {
         Applier.Image image = applied.capture();
         AppliedState state = image.state();
         var flushedLsns = new HashMap<CollectionId, Lsn>();
-        for (StoredCollection each : state.catalog().storedCollections()) flushedLsns.put(each.id(), files.flushedLsn(each.id(), state.lsn()));
+        for (StoredCollection each : state.catalog().storedCollections()) {
+            flushedLsns.put(each.id(), files.flushedLsn(each.id(), state.lsn()));
+        }
         file.write(image, id -> flushedLsns.getOrDefault(id, Lsn.NONE));
         files.deleteDroppedFolders(state.lsn(), leasedLsns());
         return new WrittenCatalog(image, flushedLsns);
     }
 
     /**
-     * Returns the LSNs of the checkpoints that other nodes are copying, which still need the files of collections
-     * dropped since. The pinned checkpoint keeps no such files, see {@link PinnedCheckpoint}.
+     * Returns the LSNs of the checkpoints that other nodes are copying, which still need the files
+     * of collections dropped since. The pinned checkpoint keeps no such files, see {@link
+     * PinnedCheckpoint}.
      */
     private List<Lsn> leasedLsns() {
         return leases.stream().map(Lease::checkpointLsn).toList();
@@ -315,20 +378,26 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     unpinRequested = false;
                     wal.retention().expirePins();
                 }
-                // Expiring pins and trimming need no disk space. Other work can wait for the next interval, because the log has all data.
+                // Expiring pins and trimming need no disk space. Other work can wait for the next
+                // interval, because the log has all data.
                 switch (diskFull.getAsBoolean() ? Action.TRIM : now) {
                     case ALL -> checkpoint(source, _ -> true);
                     case CATALOG -> writeCatalog(source);
                     case TRIM -> {
                         trim();
-                        // Write the small catalog anyway, or a drop would free nothing on a full disk.
+                        // Write the small catalog anyway, or a drop would free nothing on a full
+                        // disk.
                         if (files.hasDroppedFolders()) writeCatalog(source);
                     }
-                    case NOTHING -> throw new IllegalStateException("unreachable: NOTHING is handled above");
+                    case NOTHING ->
+                            throw new IllegalStateException(
+                                    "unreachable: NOTHING is handled above");
                 }
             } catch (LogFailedException alreadyReported) {
                 // The log has already reported the failure, and writers receive it.
-            } catch (RuntimeException | Error failed) { // Keep this thread alive, or the log would grow until the disk is full.
+            } catch (RuntimeException
+                    | Error failed) { // Keep this thread alive, or the log would grow until the
+                // disk is full.
                 // The log still has all data, and the next checkpoint retries.
                 log.atWarn().setCause(failed).log("checkpoint failed");
             } finally {
@@ -337,7 +406,10 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** Takes the pending request. If there is none, ends the background task and restarts the interval. */
+    /**
+     * Takes the pending request. If there is none, ends the background task and restarts the
+     * interval.
+     */
     private Action takeRequest() {
         lock.lock();
         try {
@@ -353,13 +425,20 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         }
     }
 
-    /** Requests periodic work if the background task has been idle for a whole interval, and schedules the next check. */
+    /**
+     * Requests periodic work if the background task has been idle for a whole interval, and
+     * schedules the next check.
+     */
     private void checkInterval() {
         lock.lock();
         try {
-            Duration remainingNanos = taskActive ? interval : interval.minusNanos(System.nanoTime() - intervalStartNanos);
+            Duration remainingNanos =
+                    taskActive
+                            ? interval
+                            : interval.minusNanos(System.nanoTime() - intervalStartNanos);
             if (!remainingNanos.isPositive()) {
-                request(appliedBytes > 0 ? Action.ALL : Action.TRIM); // Trim even when idle, because followers may have advanced or pins expired.
+                // Trim even when idle, because followers may have advanced or pins expired.
+                request(appliedBytes > 0 ? Action.ALL : Action.TRIM);
                 remainingNanos = interval;
             }
             tasks.schedule(this::checkInterval, remainingNanos);

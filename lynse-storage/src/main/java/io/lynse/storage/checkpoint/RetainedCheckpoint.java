@@ -9,29 +9,45 @@ import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.log.LogPin;
 import io.lynse.storage.log.WriteAheadLog;
 import io.lynse.storage.snapshot.SnapshotLease;
-import java.util.HashMap;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
- * Retains the files of a checkpoint despite later writes, merges and drops: the commits that its catalog names, and the log after them. For a {@link SnapshotLease}, the directories of dropped collections are retained too.
+ * Retains the files of a checkpoint despite later writes, merges and drops: the commits that its
+ * catalog names, and the log after them. For a {@link SnapshotLease}, the directories of dropped
+ * collections are retained too.
  *
  * @param image the catalog that was written with the commits
  * @param flushedLsn for each collection, the LSN up to which its files contain all entries
  * @param commits the pinned commit of each collection that has one
  */
-public record RetainedCheckpoint(Applier.Image image, Map<CollectionId, Lsn> flushedLsn, Map<CollectionId, CommitPin> commits, LogPin log) implements AutoCloseable {
+public record RetainedCheckpoint(
+        Applier.Image image,
+        Map<CollectionId, Lsn> flushedLsn,
+        Map<CollectionId, CommitPin> commits,
+        LogPin log)
+        implements AutoCloseable {
 
     /**
      * Retains the checkpoint that was just committed. Call before the log is trimmed.
      *
      * @param owner a human-readable name of the holder
      * @param reason a human-readable purpose
-     * @param onExpiry called when the pin expires, before any data is deleted. It must close the returned object.
-     * @return null if a collection was dropped in the meantime. Nothing is retained then, and the caller must take another checkpoint.
+     * @param onExpiry called when the pin expires, before any data is deleted. It must close the
+     *     returned object.
+     * @return null if a collection was dropped in the meantime. Nothing is retained then, and the
+     *     caller must take another checkpoint.
      */
     public static @Nullable RetainedCheckpoint retain(
-            Applier.Image image, DatasetFiles files, WriteAheadLog wal, String owner, String reason, Runnable onExpiry) {
+            Applier.Image image,
+            DatasetFiles files,
+            WriteAheadLog wal,
+            String owner,
+            String reason,
+            Runnable onExpiry) {
         Lsn lsn = image.state().lsn();
         var commits = new HashMap<CollectionId, CommitPin>();
         var flushedLsns = new HashMap<CollectionId, Lsn>();
@@ -49,8 +65,11 @@ public record RetainedCheckpoint(Applier.Image image, Map<CollectionId, Lsn> flu
                 if (flushed.compareTo(needed) < 0) needed = flushed;
             }
             Lsn from = needed.next();
-            Lsn first = wal.firstLsn(); // This can be higher than required if a collection is unrecoverable.
-            LogPin log = wal.retention().pin(from.compareTo(first) > 0 ? from : first, owner, reason, onExpiry);
+            // This can be higher than required if a collection is unrecoverable.
+            Lsn first = wal.firstLsn();
+            LogPin log =
+                    wal.retention()
+                            .pin(from.compareTo(first) > 0 ? from : first, owner, reason, onExpiry);
             return new RetainedCheckpoint(image, Map.copyOf(flushedLsns), Map.copyOf(commits), log);
         } catch (RuntimeException failed) {
             commits.values().forEach(CommitPin::close);

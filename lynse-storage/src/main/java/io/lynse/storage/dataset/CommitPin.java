@@ -11,7 +11,8 @@ import java.util.List;
  * @param lister lists the files of the commit
  * @param release releases the pin. Does nothing if the collection is closed.
  */
-public record CommitPin(long generation, FileLister lister, Runnable release) implements AutoCloseable {
+public record CommitPin(long generation, FileLister lister, Runnable release)
+        implements AutoCloseable {
 
     /** Lists the files and reads the checksum from the footer of each. */
     public interface FileLister {
@@ -28,7 +29,8 @@ public record CommitPin(long generation, FileLister lister, Runnable release) im
         try {
             return lister.files(prefix);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read the files in " + prefix + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot read the files in " + prefix + ": " + failure.getMessage(), failure);
         }
     }
 

@@ -4,20 +4,24 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.Operation;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine on top of the log: a set of collections, each with its own folder, and a catalog that lists them.
+ * The state machine on top of the log: a set of collections, each with its own folder, and a
+ * catalog that lists them.
  *
- * <p>Storage owns the log, commit tracking, deduplication and the order of checkpoint steps. A dataset owns the meaning
- * of entries and the files of its collections. Each collection persists on its own schedule, so after a restart it may
- * be behind the catalog. Storage then passes the missing entries to {@link #reapply}.
+ * <p>Storage owns the log, commit tracking, deduplication and the order of checkpoint steps. A
+ * dataset owns the meaning of entries and the files of its collections. Each collection persists on
+ * its own schedule, so after a restart it may be behind the catalog. Storage then passes the
+ * missing entries to {@link #reapply}.
  *
- * <p>Methods are thread-safe unless they are documented to run on the apply thread. During recovery, the thread that
- * opens the store acts as the apply thread.
+ * <p>Methods are thread-safe unless they are documented to run on the apply thread. During
+ * recovery, the thread that opens the store acts as the apply thread.
  */
 public interface Dataset extends AutoCloseable {
 
@@ -25,15 +29,21 @@ public interface Dataset extends AutoCloseable {
      * What a running dataset may ask of its store. No call blocks.
      *
      * @param requestCheckpoint schedules a checkpoint
-     * @param diskExhausted     whether background writes should wait for free disk space
-     * @param hasNewEntries     whether an entry was appended since the store was opened
+     * @param diskExhausted whether background writes should wait for free disk space
+     * @param hasNewEntries whether an entry was appended since the store was opened
      */
-    record Host(Runnable requestCheckpoint, BooleanSupplier diskExhausted, BooleanSupplier hasNewEntries) {}
+    record Host(
+            Runnable requestCheckpoint,
+            BooleanSupplier diskExhausted,
+            BooleanSupplier hasNewEntries) {}
 
     /** A consistent view of all rows, retained until it is closed. */
     interface ChecksumView extends AutoCloseable {
 
-        /** Computes the checksum on the process's checksum thread. Returns null if a collection cannot be read. */
+        /**
+         * Computes the checksum on the process's checksum thread. Returns null if a collection
+         * cannot be read.
+         */
         @Nullable StateChecksum compute();
 
         @Override
@@ -50,28 +60,34 @@ public interface Dataset extends AutoCloseable {
     DatasetFiles files();
 
     /**
-     * Applies a committed entry, on the apply thread and in LSN order. The result must depend only on earlier entries.
-     * An entry that cannot take effect changes nothing and returns {@link ApplyResult.Rejected}.
+     * Applies a committed entry, on the apply thread and in LSN order. The result must depend only
+     * on earlier entries. An entry that cannot take effect changes nothing and returns {@link
+     * ApplyResult.Rejected}.
      *
-     * @throws CollectionUnavailableException if the files of the target collection failed; the entry stays in the log
+     * @throws CollectionUnavailableException if the files of the target collection failed; the
+     *     entry stays in the log
      */
     ApplyResult.Result apply(Lsn lsn, Operation operation);
 
     /**
-     * Applies an entry that the catalog already includes, on the apply thread. Only a collection that lacks the entry
-     * may change.
+     * Applies an entry that the catalog already includes, on the apply thread. Only a collection
+     * that lacks the entry may change.
      *
      * @throws CollectionUnavailableException as {@link #apply}
      */
     ApplyResult.Result reapply(Lsn lsn, Operation operation);
 
-    /** Returns whether a collection failed on a full disk and waits for {@link #reopenAfterDiskFull}. */
+    /**
+     * Returns whether a collection failed on a full disk and waits for {@link
+     * #reopenAfterDiskFull}.
+     */
     boolean failedOnFullDisk();
 
     /**
-     * Reopens the collections that failed on a full disk, on the apply thread and while no checkpoint runs.
+     * Reopens the collections that failed on a full disk, on the apply thread and while no
+     * checkpoint runs.
      *
-     * @param applied     the last applied entry
+     * @param applied the last applied entry
      * @param replayAfter replays the entries after the given LSN, up to {@code applied}
      */
     void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter);
@@ -79,16 +95,28 @@ public interface Dataset extends AutoCloseable {
     /** Reads all stored data once at the given pace. Returns whether all of it is intact. */
     boolean scrub(ScrubRateLimiter pace);
 
-    /** Retains the current rows for a checksum, on the apply thread. Returns null if a collection is unavailable. */
+    /**
+     * Retains the current rows for a checksum, on the apply thread. Returns null if a collection is
+     * unavailable.
+     */
     @Nullable ChecksumView checksumView();
 
-    /** Returns the collections that this replica has lost permanently, each with the reason, sorted by name. */
+    /**
+     * Returns the collections that this replica has lost permanently, each with the reason, sorted
+     * by name.
+     */
     SortedMap<CollectionName, String> corruptCollections();
 
-    /** Returns why a collection stays unavailable until the process restarts, or null if there is no such collection. */
+    /**
+     * Returns why a collection stays unavailable until the process restarts, or null if there is no
+     * such collection.
+     */
     @Nullable String restartReason();
 
-    /** Closes all files without committing them, and returns the dataset's share of the process's resources. */
+    /**
+     * Closes all files without committing them, and returns the dataset's share of the process's
+     * resources.
+     */
     @Override
     void close();
 }

@@ -4,11 +4,14 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.wire.v1.CatalogState;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** An immutable image of the collections of a {@link Dataset}. Storage saves it in the catalog file. */
+/**
+ * An immutable image of the collections of a {@link Dataset}. Storage saves it in the catalog file.
+ */
 public interface DatasetCatalog {
 
     /** Returns all collections, in ascending id order. */
@@ -18,15 +21,17 @@ public interface DatasetCatalog {
     Optional<CollectionInfo> describe(CollectionId id);
 
     /**
-     * Adds the dataset's fields to the catalog message, including one element per collection. Storage then sets the
-     * flushed LSN and the commit generation of each element, the LSNs of the catalog and the deduplication table.
+     * Adds the dataset's fields to the catalog message, including one element per collection.
+     * Storage then sets the flushed LSN and the commit generation of each element, the LSNs of the
+     * catalog and the deduplication table.
      */
     void writeTo(CatalogState.Builder out);
 
     /**
-     * Returns the last entry that neither this catalog nor any of its collections needs from the log.
+     * Returns the last entry that neither this catalog nor any of its collections needs from the
+     * log.
      *
-     * @param lsn      the LSN of this catalog
+     * @param lsn the LSN of this catalog
      * @param contains the LSN up to which each collection contains its entries
      */
     default Lsn coveredByAll(Lsn lsn, Function<CollectionId, Lsn> contains) {

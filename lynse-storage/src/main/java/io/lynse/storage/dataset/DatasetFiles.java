@@ -2,38 +2,49 @@ package io.lynse.storage.dataset;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Map;
+
 /**
- * The files of a {@link Dataset}, as checkpoints and recovery use them. One checkpoint runs at a time, concurrently with
- * the apply thread. It calls {@link #prepareCommits}, writes the catalog file, and then calls {@link #finishCommits}, so
- * that no collection is ever ahead of the catalog on disk.
+ * The files of a {@link Dataset}, as checkpoints and recovery use them. One checkpoint runs at a
+ * time, concurrently with the apply thread. It calls {@link #prepareCommits}, writes the catalog
+ * file, and then calls {@link #finishCommits}, so that no collection is ever ahead of the catalog
+ * on disk.
  */
 public interface DatasetFiles {
 
-    /** Flushes and fsyncs every changed collection. A restart ignores these files until the commit is finished. */
+    /**
+     * Flushes and fsyncs every changed collection. A restart ignores these files until the commit
+     * is finished.
+     */
     void prepareCommits(Lsn applied);
 
     /** Makes the prepared commits the ones that a restart opens. */
     void finishCommits();
 
     /**
-     * Returns the LSN up to which the committed files of a collection contain every entry that concerns it.
+     * Returns the LSN up to which the committed files of a collection contain every entry that
+     * concerns it.
      *
      * @param applied every entry up to this LSN is applied
      */
     Lsn flushedLsn(CollectionId id, Lsn applied);
 
-    /** Returns the LSN that the last commit of a collection records, or {@link Lsn#NONE} if it is not open. */
+    /**
+     * Returns the LSN that the last commit of a collection records, or {@link Lsn#NONE} if it is
+     * not open.
+     */
     Lsn committedLsn(CollectionId id);
 
     /** Returns the last entry that a collection contains, in memory or in its files. */
     Lsn appliedLsn(CollectionId id);
 
     /**
-     * Pins the last commit of a collection and adds the pin to {@code pins}. Adds nothing if there is no commit.
+     * Pins the last commit of a collection and adds the pin to {@code pins}. Adds nothing if there
+     * is no commit.
      *
      * @return the {@link #flushedLsn}, or null if the collection was dropped
      */
@@ -51,8 +62,10 @@ public interface DatasetFiles {
     /**
      * Deletes the folders of dropped collections that are no longer needed.
      *
-     * @param persisted LSN of the catalog on disk: earlier, a crash would bring the collection back without its files
-     * @param held      LSNs of the checkpoints that are kept, in which collections may stand that were dropped since
+     * @param persisted LSN of the catalog on disk: earlier, a crash would bring the collection back
+     *     without its files
+     * @param held LSNs of the checkpoints that are kept, in which collections may stand that were
+     *     dropped since
      */
     void deleteDroppedFolders(Lsn persisted, List<Lsn> held);
 }

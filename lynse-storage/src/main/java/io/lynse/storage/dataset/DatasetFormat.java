@@ -5,6 +5,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.CatalogState;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,26 +13,34 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decodes the entries and the catalog of a {@link Dataset}, works on its files while they are closed, and opens it. A
- * store opens the dataset again after it installs a snapshot.
+ * Decodes the entries and the catalog of a {@link Dataset}, works on its files while they are
+ * closed, and opens it. A store opens the dataset again after it installs a snapshot.
  */
 public interface DatasetFormat {
 
-    /** Returns whether this version can decode the entry type. If the log contains another type, the store fails. */
+    /**
+     * Returns whether this version can decode the entry type. If the log contains another type, the
+     * store fails.
+     */
     boolean supports(int type, int version);
 
-    /** Decodes a payload without reading any state. A malformed payload gives an invalid operation, not an exception. */
+    /**
+     * Decodes a payload without reading any state. A malformed payload gives an invalid operation,
+     * not an exception.
+     */
     DecodedEntry decodeEntry(int type, int version, ByteBuffer payload);
 
     /** Returns the catalog of a new data directory. */
     DatasetCatalog emptyCatalog();
 
-    /** Reads what {@link DatasetCatalog#writeTo} wrote. Storage reports any exception as corruption. */
+    /**
+     * Reads what {@link DatasetCatalog#writeTo} wrote. Storage reports any exception as corruption.
+     */
     DatasetCatalog decodeCatalog(CatalogState state);
 
     /**
-     * Opens the collections of the catalog, and deletes folders that the catalog does not list. A collection that
-     * cannot be opened becomes unavailable and does not affect the others.
+     * Opens the collections of the catalog, and deletes folders that the catalog does not list. A
+     * collection that cannot be opened becomes unavailable and does not affect the others.
      *
      * @param flushed the {@link DatasetFiles#flushedLsn} of each collection, from the catalog file
      */
@@ -52,5 +61,11 @@ public interface DatasetFormat {
      *
      * @param cancelled ends the verification early
      */
-    void verifyFolder(Path folder, DatasetCatalog catalog, CollectionId id, Lsn flushed, BooleanSupplier cancelled) throws IOException;
+    void verifyFolder(
+            Path folder,
+            DatasetCatalog catalog,
+            CollectionId id,
+            Lsn flushed,
+            BooleanSupplier cancelled)
+            throws IOException;
 }

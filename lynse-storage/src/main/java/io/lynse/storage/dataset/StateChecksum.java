@@ -1,13 +1,17 @@
 package io.lynse.storage.dataset;
 
 import io.lynse.model.CollectionId;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The row checksum of each collection at one LSN. It is equal on all members that have applied the same entries. */
+/**
+ * The row checksum of each collection at one LSN. It is equal on all members that have applied the
+ * same entries.
+ */
 public record StateChecksum(SortedMap<CollectionId, RowChecksum> collections) {
 
     public StateChecksum {
@@ -15,7 +19,9 @@ public record StateChecksum(SortedMap<CollectionId, RowChecksum> collections) {
     }
 
     public static StateChecksum of(Map<CollectionId, RowChecksum> collections) {
-        var sorted = new TreeMap<CollectionId, RowChecksum>(Comparator.comparingLong(CollectionId::value));
+        var sorted =
+                new TreeMap<CollectionId, RowChecksum>(
+                        Comparator.comparingLong(CollectionId::value));
         sorted.putAll(collections);
         return new StateChecksum(sorted);
     }

@@ -10,7 +10,10 @@ import io.lynse.model.cluster.Lsn;
  */
 public record StoredCollection(CollectionId id, Lsn created) {
 
-    /** Returns the last entry that the collection does not need from the log, if it contains all up to {@code lsn}. */
+    /**
+     * Returns the last entry that the collection does not need from the log, if it contains all up
+     * to {@code lsn}.
+     */
     public Lsn covered(Lsn lsn) {
         return lsn.compareTo(created) > 0 ? lsn : created;
     }

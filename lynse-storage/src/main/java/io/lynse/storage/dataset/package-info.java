@@ -1,4 +1,7 @@
-/** The interfaces through which storage applies entries to a dataset, checkpoints it and verifies it. */
+/**
+ * The interfaces through which storage applies entries to a dataset, checkpoints it and verifies
+ * it.
+ */
 @NullMarked
 package io.lynse.storage.dataset;
 

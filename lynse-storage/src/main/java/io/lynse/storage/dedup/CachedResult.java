@@ -8,20 +8,26 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.WriteId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The compact result of an entry that has a write id. It omits what a retry supplies (its row ids) and what the catalog holds (collection settings).
+ * The compact result of an entry that has a write id. It omits what a retry supplies (its row ids)
+ * and what the catalog holds (collection settings).
  *
  * @param lsn the LSN of the entry
  * @param digest the digest of the request, see {@link DecodedEntry}
  */
 public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcome) {
 
-    /** Maximum length of a cached error message, in characters. A retry receives a longer message truncated. */
+    /**
+     * Maximum length of a cached error message, in characters. A retry receives a longer message
+     * truncated.
+     */
     static final int ERROR_CHARACTERS_MAX = 400;
 
     sealed interface Outcome {}
@@ -48,20 +54,30 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
 
     record Rejected(LynseError error) implements Outcome {}
 
-    /** The entry is in the log but not applied, because its collection is unavailable on this node. The result is not known yet. */
+    /**
+     * The entry is in the log but not applied, because its collection is unavailable on this node.
+     * The result is not known yet.
+     */
     record Unresolved() implements Outcome {}
 
     public static CachedResult of(Lsn lsn, DecodedEntry decoded, ApplyResult.Result result) {
-        return new CachedResult(decoded.writeId(), lsn, decoded.digest(), switch (result) {
-            case ApplyResult.RowsWritten(Ids.Range range) when decoded.entry().suppliedIds() == null -> new RowsGenerated(range);
-            case ApplyResult.RowsWritten _ -> new RowsWritten();
-            case ApplyResult.RowsMarked _ -> new RowsMarked();
-            case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);
-            case ApplyResult.KeyClaimed(var ids) -> new KeyClaimed(ids);
-            case ApplyResult.DatabaseChanged _ -> new DatabaseChanged();
-            case ApplyResult.CollectionChanged(var info) -> new CollectionChanged(info.id());
-            case ApplyResult.Rejected(var error) -> new Rejected(truncate(error));
-        });
+        return new CachedResult(
+                decoded.writeId(),
+                lsn,
+                decoded.digest(),
+                switch (result) {
+                    case ApplyResult.RowsWritten(Ids.Range range)
+                            when decoded.entry().suppliedIds() == null ->
+                            new RowsGenerated(range);
+                    case ApplyResult.RowsWritten _ -> new RowsWritten();
+                    case ApplyResult.RowsMarked _ -> new RowsMarked();
+                    case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);
+                    case ApplyResult.KeyClaimed(var ids) -> new KeyClaimed(ids);
+                    case ApplyResult.DatabaseChanged _ -> new DatabaseChanged();
+                    case ApplyResult.CollectionChanged(var info) ->
+                            new CollectionChanged(info.id());
+                    case ApplyResult.Rejected(var error) -> new Rejected(truncate(error));
+                });
     }
 
     public static CachedResult unresolved(Lsn lsn, DecodedEntry decoded) {
@@ -72,7 +88,10 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
         return outcome instanceof Unresolved;
     }
 
-    /** Returns whether the collection or database did not exist. That result is not final, because a group can receive rows before it learns of their collection. */
+    /**
+     * Returns whether the collection or database did not exist. That result is not final, because a
+     * group can receive rows before it learns of their collection.
+     */
     public boolean isTargetMissing() {
         return outcome instanceof Rejected(LynseError.NotFound _);
     }
@@ -87,34 +106,48 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
      *
      * @throws IllegalStateException if the result is not known yet, see {@link #isUnresolved}
      */
-    public ApplyResult resultFor(DecodedEntry retry, Function<CollectionId, Optional<CollectionInfo>> catalog) {
-        if (retry.digest() != digest) return new ApplyResult(lsn, new ApplyResult.Rejected(new LynseError.KeyReused()));
-        return new ApplyResult(lsn, switch (outcome) {
-            case RowsWritten _ -> new ApplyResult.RowsWritten(Objects.requireNonNullElse(retry.entry().suppliedIds(), Ids.NONE));
-            case RowsGenerated(var ids) -> new ApplyResult.RowsWritten(ids);
-            case RowsMarked _ -> new ApplyResult.RowsMarked();
-            case RowsCompacted(long removed) -> new ApplyResult.RowsCompacted(removed);
-            case KeyClaimed(var ids) -> new ApplyResult.KeyClaimed(ids);
-            case DatabaseChanged _ -> new ApplyResult.DatabaseChanged();
-            case CollectionChanged(var id) -> {
-                CollectionInfo info = catalog.apply(id).orElse(null);
-                // The change succeeded, but a later entry dropped the collection.
-                yield info == null
-                        ? new ApplyResult.Rejected(new LynseError.NotFound("collection", id.toString()))
-                        : new ApplyResult.CollectionChanged(info);
-            }
-            case Rejected(var error) -> new ApplyResult.Rejected(error);
-            case Unresolved _ -> throw new IllegalStateException("entry " + lsn + " is not applied yet");
-        });
+    public ApplyResult resultFor(
+            DecodedEntry retry, Function<CollectionId, Optional<CollectionInfo>> catalog) {
+        if (retry.digest() != digest) {
+            return new ApplyResult(lsn, new ApplyResult.Rejected(new LynseError.KeyReused()));
+        }
+        return new ApplyResult(
+                lsn,
+                switch (outcome) {
+                    case RowsWritten _ ->
+                            new ApplyResult.RowsWritten(
+                                    Objects.requireNonNullElse(
+                                            retry.entry().suppliedIds(), Ids.NONE));
+                    case RowsGenerated(var ids) -> new ApplyResult.RowsWritten(ids);
+                    case RowsMarked _ -> new ApplyResult.RowsMarked();
+                    case RowsCompacted(long removed) -> new ApplyResult.RowsCompacted(removed);
+                    case KeyClaimed(var ids) -> new ApplyResult.KeyClaimed(ids);
+                    case DatabaseChanged _ -> new ApplyResult.DatabaseChanged();
+                    case CollectionChanged(var id) -> {
+                        CollectionInfo info = catalog.apply(id).orElse(null);
+                        // The change succeeded, but a later entry dropped the collection.
+                        yield info == null
+                                ? new ApplyResult.Rejected(
+                                        new LynseError.NotFound("collection", id.toString()))
+                                : new ApplyResult.CollectionChanged(info);
+                    }
+                    case Rejected(var error) -> new ApplyResult.Rejected(error);
+                    case Unresolved _ ->
+                            throw new IllegalStateException("entry " + lsn + " is not applied yet");
+                });
     }
 
     private static LynseError truncate(LynseError error) {
         return switch (error) {
-            case LynseError.InvalidArgument(String field, String reason) -> new LynseError.InvalidArgument(field, truncate(reason));
+            case LynseError.InvalidArgument(String field, String reason) ->
+                    new LynseError.InvalidArgument(field, truncate(reason));
             case LynseError.Conflict(String reason) -> new LynseError.Conflict(truncate(reason));
-            case LynseError.NotFound(String kind, String name) -> new LynseError.NotFound(kind, truncate(name));
-            case LynseError.AlreadyExists(String kind, String name) -> new LynseError.AlreadyExists(kind, truncate(name));
-            case LynseError.EmptyCollection(String name) -> new LynseError.EmptyCollection(truncate(name));
+            case LynseError.NotFound(String kind, String name) ->
+                    new LynseError.NotFound(kind, truncate(name));
+            case LynseError.AlreadyExists(String kind, String name) ->
+                    new LynseError.AlreadyExists(kind, truncate(name));
+            case LynseError.EmptyCollection(String name) ->
+                    new LynseError.EmptyCollection(truncate(name));
             default -> error; // has a fixed length, or is never the result of an entry
         };
     }

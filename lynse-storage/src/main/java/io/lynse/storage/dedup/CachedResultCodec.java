@@ -15,16 +15,18 @@ public final class CachedResultCodec {
     private CachedResultCodec() {}
 
     public static RememberedWrite encode(CachedResult cached) {
-        var out = RememberedWrite.newBuilder()
-                .setWriteId(cached.writeId().toBytes())
-                .setLsn(cached.lsn().value())
-                .setRequestDigest(cached.digest());
+        var out =
+                RememberedWrite.newBuilder()
+                        .setWriteId(cached.writeId().toBytes())
+                        .setLsn(cached.lsn().value())
+                        .setRequestDigest(cached.digest());
         switch (cached.outcome()) {
             case CachedResult.RowsWritten _ -> out.setRowsWritten(true);
             case CachedResult.RowsGenerated(var ids) -> out.setRowsGenerated(Wire.range(ids));
             case CachedResult.RowsMarked _ -> out.setRowsMarked(true);
             case CachedResult.RowsCompacted(long removed) -> out.setRowsCompacted(removed);
-            case CachedResult.KeyClaimed(var ids) -> out.setKeyClaimed(ids == null ? IdRange.getDefaultInstance() : Wire.range(ids));
+            case CachedResult.KeyClaimed(var ids) ->
+                    out.setKeyClaimed(ids == null ? IdRange.getDefaultInstance() : Wire.range(ids));
             case CachedResult.DatabaseChanged _ -> out.setDatabaseChanged(true);
             case CachedResult.CollectionChanged(var id) -> out.setCollectionChanged(id.value());
             case CachedResult.Rejected(var error) -> out.setRefused(ErrorWire.detail(error));
@@ -39,21 +41,32 @@ public final class CachedResultCodec {
      * @throws IllegalArgumentException if the message is invalid
      */
     public static CachedResult decode(RememberedWrite in) {
-        return new CachedResult(WriteId.of(in.getWriteId()), new Lsn(in.getLsn()), in.getRequestDigest(), outcome(in));
+        return new CachedResult(
+                WriteId.of(in.getWriteId()),
+                new Lsn(in.getLsn()),
+                in.getRequestDigest(),
+                outcome(in));
     }
 
     private static Outcome outcome(RememberedWrite in) {
         return switch (in.getResultCase()) {
             case ROWS_WRITTEN -> new CachedResult.RowsWritten();
-            case ROWS_GENERATED -> new CachedResult.RowsGenerated(Wire.range(in.getRowsGenerated()));
+            case ROWS_GENERATED ->
+                    new CachedResult.RowsGenerated(Wire.range(in.getRowsGenerated()));
             case ROWS_MARKED -> new CachedResult.RowsMarked();
             case ROWS_COMPACTED -> new CachedResult.RowsCompacted(in.getRowsCompacted());
-            case KEY_CLAIMED -> new CachedResult.KeyClaimed(in.getKeyClaimed().getCount() == 0 ? null : Wire.range(in.getKeyClaimed()));
+            case KEY_CLAIMED ->
+                    new CachedResult.KeyClaimed(
+                            in.getKeyClaimed().getCount() == 0
+                                    ? null
+                                    : Wire.range(in.getKeyClaimed()));
             case DATABASE_CHANGED -> new CachedResult.DatabaseChanged();
-            case COLLECTION_CHANGED -> new CachedResult.CollectionChanged(new CollectionId(in.getCollectionChanged()));
+            case COLLECTION_CHANGED ->
+                    new CachedResult.CollectionChanged(new CollectionId(in.getCollectionChanged()));
             case REFUSED -> new CachedResult.Rejected(ErrorWire.error(in.getRefused()));
             case UNRESOLVED -> new CachedResult.Unresolved();
-            case RESULT_NOT_SET -> throw new IllegalArgumentException("cached write result has no outcome");
+            case RESULT_NOT_SET ->
+                    throw new IllegalArgumentException("cached write result has no outcome");
         };
     }
 }

@@ -2,30 +2,47 @@ package io.lynse.storage.dedup;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.entry.WriteId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the results of the latest entries that have a write id, so that a retry receives the original result and is not applied twice. The table is part of the applied state: it depends only on the log, is saved with the catalog, and is equal on every member.
+ * Caches the results of the latest entries that have a write id, so that a retry receives the
+ * original result and is not applied twice. The table is part of the applied state: it depends only
+ * on the log, is saved with the catalog, and is equal on every member.
  *
- * <p>A result is kept for {@link #WINDOW_LSNS} entries. The window is measured only in LSNs, so that every member evicts a result at the same entry. The size of one result is bounded ({@link CachedResult}), which bounds the table.
+ * <p>A result is kept for {@link #WINDOW_LSNS} entries. The window is measured only in LSNs, so
+ * that every member evicts a result at the same entry. The size of one result is bounded ({@link
+ * CachedResult}), which bounds the table.
  *
- * <p>A duplicate entry changes nothing. Duplicates are recorded by LSN ({@link #isDuplicate}), because a replay that starts before the catalog's LSN no longer has the window of that time and could not detect them.
+ * <p>A duplicate entry changes nothing. Duplicates are recorded by LSN ({@link #isDuplicate}),
+ * because a replay that starts before the catalog's LSN no longer has the window of that time and
+ * could not detect them.
  *
  * <p>Only the apply thread writes to the table. Any thread may read it.
  */
 public final class DeduplicationTable {
 
-    /** The number of entries after which a result is evicted. It is not configurable, because all members must use the same value. */
+    /**
+     * The number of entries after which a result is evicted. It is not configurable, because all
+     * members must use the same value.
+     */
     static final int WINDOW_LSNS = 65_536;
 
-    /** The maximum number of entries that can be appended between a caller's read of the last LSN and its own append. */
+    /**
+     * The maximum number of entries that can be appended between a caller's read of the last LSN
+     * and its own append.
+     */
     private static final int IN_FLIGHT_MAX = 10_000;
 
-    /** Returns whether an entry after {@code since} will still be in the table when an entry that is appended now is applied. */
+    /**
+     * Returns whether an entry after {@code since} will still be in the table when an entry that is
+     * appended now is applied.
+     */
     public static boolean covers(Lsn since, Lsn last) {
         return last.value() - since.value() < WINDOW_LSNS - IN_FLIGHT_MAX;
     }
@@ -54,7 +71,10 @@ public final class DeduplicationTable {
         duplicates.addAll(image.duplicates());
     }
 
-    /** Returns the cached result for a write id as seen by an entry at LSN {@code at}, or null if there is none or it has expired. */
+    /**
+     * Returns the cached result for a write id as seen by an entry at LSN {@code at}, or null if
+     * there is none or it has expired.
+     */
     public synchronized @Nullable CachedResult find(WriteId id, Lsn at) {
         if (id.equals(WriteId.NONE)) return null;
         CachedResult found = byId.get(id);
@@ -65,14 +85,17 @@ public final class DeduplicationTable {
     public synchronized void put(CachedResult result) {
         evictExpired(result.lsn());
         if (result.writeId().equals(WriteId.NONE) || result.isTargetMissing()) return;
-        byId.remove(result.writeId()); // an expired result may still be present; the new one must go to the end
+        // An expired result may still be present; the new one must go to the end.
+        byId.remove(result.writeId());
         byId.put(result.writeId(), result);
     }
 
     /** Records the result of an entry whose application was deferred. */
     public synchronized void resolve(CachedResult result) {
         CachedResult before = byId.get(result.writeId());
-        if (before != null && before.isUnresolved() && before.lsn().equals(result.lsn())) byId.replace(result.writeId(), result);
+        if (before != null && before.isUnresolved() && before.lsn().equals(result.lsn())) {
+            byId.replace(result.writeId(), result);
+        }
     }
 
     /** Records that an entry changed nothing because an earlier entry had the same write id. */

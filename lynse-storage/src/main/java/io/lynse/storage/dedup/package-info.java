@@ -1,4 +1,7 @@
-/** The deduplication table: results of recent writes by write id, so that a retry is not applied twice. */
+/**
+ * The deduplication table: results of recent writes by write id, so that a retry is not applied
+ * twice.
+ */
 @NullMarked
 package io.lynse.storage.dedup;
 

@@ -12,7 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Replaces small files atomically. After a crash, a reader sees either the old or the new content. The content is written to a temporary file, fsynced and renamed over the old file. The directory is then fsynced, because a power failure could otherwise undo the rename. */
+/**
+ * Replaces small files atomically. After a crash, a reader sees either the old or the new content.
+ * The content is written to a temporary file, fsynced and renamed over the old file. The directory
+ * is then fsynced, because a power failure could otherwise undo the rename.
+ */
 public final class AtomicFile {
 
     private static final String TEMPORARY_SUFFIX = ".tmp";
@@ -27,16 +31,27 @@ public final class AtomicFile {
     public static void write(Path file, byte[] content) {
         Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
         try {
-            try (FileChannel out = FileChannel.open(
-                    temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            try (FileChannel out =
+                    FileChannel.open(
+                            temporary,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.WRITE,
+                            StandardOpenOption.TRUNCATE_EXISTING)) {
                 ByteBuffer buffer = ByteBuffer.wrap(content);
                 while (buffer.hasRemaining()) out.write(buffer);
                 out.force(true);
             }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
+            Files.move(
+                    temporary,
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+            syncDirectory(
+                    Objects.requireNonNull(
+                            file.toAbsolutePath().getParent(), "the file has no parent directory"));
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot write " + file + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot write " + file + ": " + failure.getMessage(), failure);
         }
     }
 
@@ -51,11 +66,15 @@ public final class AtomicFile {
         } catch (NoSuchFileException absent) {
             return Optional.empty();
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read " + file + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot read " + file + ": " + failure.getMessage(), failure);
         }
     }
 
-    /** Durably creates a directory and any missing parents. The parent is fsynced even if the directory exists, because the process that created it may have crashed before its fsync. */
+    /**
+     * Durably creates a directory and any missing parents. The parent is fsynced even if the
+     * directory exists, because the process that created it may have crashed before its fsync.
+     */
     public static void makeDirectory(Path path) throws IOException {
         Path directory = path.toAbsolutePath();
         Path parent = Objects.requireNonNull(directory.getParent(), "the directory has no parent");
@@ -73,9 +92,15 @@ public final class AtomicFile {
      */
     public static void delete(Path file) {
         try {
-            if (Files.deleteIfExists(file)) syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
+            if (Files.deleteIfExists(file)) {
+                syncDirectory(
+                        Objects.requireNonNull(
+                                file.toAbsolutePath().getParent(),
+                                "the file has no parent directory"));
+            }
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot delete " + file + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot delete " + file + ": " + failure.getMessage(), failure);
         }
     }
 

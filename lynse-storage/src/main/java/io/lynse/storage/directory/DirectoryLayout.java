@@ -5,8 +5,10 @@ public final class DirectoryLayout {
 
     /** The folder of the write-ahead log. */
     public static final String LOG = "log";
+
     /** The catalog file of the last checkpoint. */
     public static final String CATALOG = "catalog";
+
     /** The folder that contains one folder per collection, named by its id. */
     public static final String COLLECTIONS = "collections";
 

@@ -1,12 +1,20 @@
 package io.lynse.storage.disk;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Distinguishes a full disk from other I/O errors. Java exposes the difference only in the operating system's error message. */
+import java.util.List;
+
+/**
+ * Distinguishes a full disk from other I/O errors. Java exposes the difference only in the
+ * operating system's error message.
+ */
 public final class DiskFull {
 
-    private static final List<String> MESSAGES = List.of("No space left on device", "Disk quota exceeded", "not enough space on the disk");
+    private static final List<String> MESSAGES =
+            List.of(
+                    "No space left on device",
+                    "Disk quota exceeded",
+                    "not enough space on the disk");
 
     private DiskFull() {}
 

@@ -2,20 +2,27 @@ package io.lynse.storage.disk;
 
 import io.lynse.error.LynseError;
 import io.lynse.storage.resource.TaskGroup;
-import java.time.Duration;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the free disk space once a second and rejects writes that would fill the disk. Writes resume automatically when space is freed. Thread-safe. */
+import java.time.Duration;
+
+/**
+ * Checks the free disk space once a second and rejects writes that would fill the disk. Writes
+ * resume automatically when space is freed. Thread-safe.
+ */
 public final class DiskGuard implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DiskGuard.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
     private static final int CHECKS_PER_RESUME = 10;
-    private static final int EXHAUSTED_DIVISOR = 4; // The disk is exhausted below a quarter of the hard watermark.
-    private static final int WRITE_AMPLIFICATION = 2; // An entry is stored twice: in the log and in the segments.
+    // The disk is exhausted below a quarter of the hard watermark.
+    private static final int EXHAUSTED_DIVISOR = 4;
+    // An entry is stored twice: in the log and in the segments.
+    private static final int WRITE_AMPLIFICATION = 2;
 
     private final DiskSpace disk;
     private final Watermarks watermarks;
@@ -29,10 +36,17 @@ public final class DiskGuard implements AutoCloseable {
     private long checkCount; // Accessed only by the polling thread.
 
     /**
-     * @param onShortage frees disk space. It runs whenever the level gets worse, even on an exhausted disk.
-     * @param onSpaceAvailable resumes work that a full disk stopped. It runs when the disk is no longer full, and every 10 seconds while it is not full.
+     * @param onShortage frees disk space. It runs whenever the level gets worse, even on an
+     *     exhausted disk.
+     * @param onSpaceAvailable resumes work that a full disk stopped. It runs when the disk is no
+     *     longer full, and every 10 seconds while it is not full.
      */
-    public DiskGuard(DiskSpace disk, Watermarks watermarks, Runnable onShortage, Runnable onSpaceAvailable, TaskGroup tasks) {
+    public DiskGuard(
+            DiskSpace disk,
+            Watermarks watermarks,
+            Runnable onShortage,
+            Runnable onSpaceAvailable,
+            TaskGroup tasks) {
         this.tasks = tasks;
         this.disk = disk;
         this.watermarks = watermarks;
@@ -59,17 +73,30 @@ public final class DiskGuard implements AutoCloseable {
         return watermarks;
     }
 
-    /** Returns whether there is too little space even to flush accepted writes. Any write that can be postponed should be. */
+    /**
+     * Returns whether there is too little space even to flush accepted writes. Any write that can
+     * be postponed should be.
+     */
     public boolean isExhausted() {
-        return !closed && free < watermarks.hardFreeBytes() / EXHAUSTED_DIVISOR; // Polling stops after close, so waiters would otherwise wait forever.
+        // Polling stops after close, so waiters would otherwise wait forever.
+        return !closed && free < watermarks.hardFreeBytes() / EXHAUSTED_DIVISOR;
     }
 
-    /** Returns the error with which to reject a write of this size, or null if it is allowed. Operations that free space skip this check. */
+    /**
+     * Returns the error with which to reject a write of this size, or null if it is allowed.
+     * Operations that free space skip this check.
+     */
     public @Nullable LynseError rejectionFor(long bytes) {
-        if (level != DiskLevel.FULL && watermarks.fits(free, WRITE_AMPLIFICATION * bytes)) return null;
+        if (level != DiskLevel.FULL && watermarks.fits(free, WRITE_AMPLIFICATION * bytes)) {
+            return null;
+        }
         return new LynseError.Unavailable(
-                "the disk of this node is full: " + free + " bytes are free, and " + watermarks.hardFreeBytes()
-                        + " must remain free; reads, deletes, compaction and drops still work", RETRY_AFTER);
+                "the disk of this node is full: "
+                        + free
+                        + " bytes are free, and "
+                        + watermarks.hardFreeBytes()
+                        + " must remain free; reads, deletes, compaction and drops still work",
+                RETRY_AFTER);
     }
 
     /** Checks the free space now. Must not be called concurrently. */
@@ -81,11 +108,20 @@ public final class DiskGuard implements AutoCloseable {
             free = now;
             level = next;
             checkCount++;
-            if (next != DiskLevel.FULL && (before == DiskLevel.FULL || checkCount % CHECKS_PER_RESUME == 0)) onSpaceAvailable.run();
+            if (next != DiskLevel.FULL
+                    && (before == DiskLevel.FULL || checkCount % CHECKS_PER_RESUME == 0)) {
+                onSpaceAvailable.run();
+            }
             if (next == before) return;
-            var event = next == DiskLevel.FULL ? log.atError() : next == DiskLevel.LOW ? log.atWarn() : log.atInfo();
-            event.addKeyValue("disk_level", next.text()).addKeyValue("free_bytes", now).addKeyValue("soft_free_bytes", watermarks.softFreeBytes())
-                    .addKeyValue("hard_free_bytes", watermarks.hardFreeBytes()).log("disk space level changed");
+            var event =
+                    next == DiskLevel.FULL
+                            ? log.atError()
+                            : next == DiskLevel.LOW ? log.atWarn() : log.atInfo();
+            event.addKeyValue("disk_level", next.text())
+                    .addKeyValue("free_bytes", now)
+                    .addKeyValue("soft_free_bytes", watermarks.softFreeBytes())
+                    .addKeyValue("hard_free_bytes", watermarks.hardFreeBytes())
+                    .log("disk space level changed");
             if (next.compareTo(before) > 0) onShortage.run();
         } catch (RuntimeException failure) {
             log.atWarn().setCause(failure).log("disk space check failed");

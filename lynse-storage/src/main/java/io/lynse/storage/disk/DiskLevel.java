@@ -4,7 +4,9 @@ package io.lynse.storage.disk;
 public enum DiskLevel {
     /** There is enough free space. */
     OK,
-    /** Free space is below the soft watermark. An operator should act, but no writes are rejected. */
+    /**
+     * Free space is below the soft watermark. An operator should act, but no writes are rejected.
+     */
     LOW,
     /** Free space is below the hard watermark. Only operations that free space are accepted. */
     FULL;

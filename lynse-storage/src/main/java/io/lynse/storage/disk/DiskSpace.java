@@ -5,7 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reports the size and free space of a disk. Tests implement it to simulate a full disk. Methods throw {@link UncheckedIOException} on failure. */
+/**
+ * Reports the size and free space of a disk. Tests implement it to simulate a full disk. Methods
+ * throw {@link UncheckedIOException} on failure.
+ */
 public interface DiskSpace {
 
     /** Returns the number of bytes that this process can still write. */
@@ -13,7 +16,10 @@ public interface DiskSpace {
 
     long totalBytes();
 
-    /** Returns the space of the file system that contains the directory. The directory must exist by the first query. */
+    /**
+     * Returns the space of the file system that contains the directory. The directory must exist by
+     * the first query.
+     */
     static DiskSpace of(Path directory) {
         return new DiskSpace() {
             @Override

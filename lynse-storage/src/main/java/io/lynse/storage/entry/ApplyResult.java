@@ -4,25 +4,37 @@ import io.lynse.error.LynseError;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Ids;
 import io.lynse.model.cluster.Lsn;
+
 import org.jspecify.annotations.Nullable;
 
-/** The result of applying one log entry. It is the same on every member that applies the same log. */
+/**
+ * The result of applying one log entry. It is the same on every member that applies the same log.
+ */
 public record ApplyResult(Lsn lsn, Result result) {
 
     public sealed interface Result {}
 
-    /** @param ids the supplied or generated ids, in row order */
+    /**
+     * @param ids the supplied or generated ids, in row order
+     */
     public record RowsWritten(Ids ids) implements Result {}
 
     public record RowsMarked() implements Result {}
 
-    /** @param removed the number of rows that were permanently removed */
+    /**
+     * @param removed the number of rows that were permanently removed
+     */
     public record RowsCompacted(long removed) implements Result {}
 
-    /** @param ids the ids that the key's first claim assigned to it, or null if none */
+    /**
+     * @param ids the ids that the key's first claim assigned to it, or null if none
+     */
     public record KeyClaimed(Ids.@Nullable Range ids) implements Result {}
 
-    /** A database or its set of collections is now in the requested state, whether or not the entry changed it. */
+    /**
+     * A database or its set of collections is now in the requested state, whether or not the entry
+     * changed it.
+     */
     public record DatabaseChanged() implements Result {}
 
     /** The state of a collection after it was created or updated. */

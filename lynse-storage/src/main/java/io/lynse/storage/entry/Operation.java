@@ -3,20 +3,27 @@ package io.lynse.storage.entry;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
 import io.lynse.model.Ids;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decoded payload of a log entry. The dataset that decoded it defines its meaning. Storage uses only the properties
- * below, and all of them depend on the payload alone.
+ * The decoded payload of a log entry. The dataset that decoded it defines its meaning. Storage uses
+ * only the properties below, and all of them depend on the payload alone.
  */
 public interface Operation {
 
-    /** Returns why the payload is invalid, or null if it is valid. An invalid operation is never appended locally. */
+    /**
+     * Returns why the payload is invalid, or null if it is valid. An invalid operation is never
+     * appended locally.
+     */
     default @Nullable LynseError invalidReason() {
         return null;
     }
 
-    /** Returns the collection whose files the operation changes, or null. It must be available for the append. */
+    /**
+     * Returns the collection whose files the operation changes, or null. It must be available for
+     * the append.
+     */
     default @Nullable CollectionId targetCollection() {
         return null;
     }
@@ -26,7 +33,10 @@ public interface Operation {
         return true;
     }
 
-    /** Returns whether the operation drops collections. Storage then writes the catalog soon, to free their files. */
+    /**
+     * Returns whether the operation drops collections. Storage then writes the catalog soon, to
+     * free their files.
+     */
     default boolean dropsCollections() {
         return false;
     }
@@ -36,12 +46,17 @@ public interface Operation {
         return false;
     }
 
-    /** Returns the hybrid clock value that orders the rows of the operation, or 0 if it has none. */
+    /**
+     * Returns the hybrid clock value that orders the rows of the operation, or 0 if it has none.
+     */
     default long orderStamp() {
         return 0;
     }
 
-    /** Returns the row ids that the request supplies, or null. A retry repeats them, so they are not cached. */
+    /**
+     * Returns the row ids that the request supplies, or null. A retry repeats them, so they are not
+     * cached.
+     */
     default @Nullable Ids suppliedIds() {
         return null;
     }

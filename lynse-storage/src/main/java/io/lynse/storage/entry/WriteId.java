@@ -1,9 +1,13 @@
 package io.lynse.storage.entry;
 
 import com.google.protobuf.ByteString;
+
 import java.nio.ByteBuffer;
 
-/** Identifies one request to one group across all its retries. It is 128 random bits, or a hash of the client's idempotency key. */
+/**
+ * Identifies one request to one group across all its retries. It is 128 random bits, or a hash of
+ * the client's idempotency key.
+ */
 public record WriteId(long high, long low) {
 
     static final int BYTES = 16;
@@ -18,7 +22,10 @@ public record WriteId(long high, long low) {
      */
     public static WriteId of(ByteString bytes) {
         if (bytes.isEmpty()) return NONE;
-        if (bytes.size() != BYTES) throw new IllegalArgumentException("a write id must have " + BYTES + " bytes, but has " + bytes.size());
+        if (bytes.size() != BYTES) {
+            throw new IllegalArgumentException(
+                    "a write id must have " + BYTES + " bytes, but has " + bytes.size());
+        }
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
         return new WriteId(in.getLong(), in.getLong());
     }

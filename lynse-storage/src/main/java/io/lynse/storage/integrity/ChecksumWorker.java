@@ -4,13 +4,15 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.Dataset;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.resource.TaskGroup;
-import java.util.concurrent.atomic.AtomicReference;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
- * Computes the checksum of all rows at one LSN while later entries are applied. The apply thread retains a view between
- * two entries, and the process's checksum thread reads it. If several views are waiting, as during catch-up, only the
- * latest is used.
+ * Computes the checksum of all rows at one LSN while later entries are applied. The apply thread
+ * retains a view between two entries, and the process's checksum thread reads it. If several views
+ * are waiting, as during catch-up, only the latest is used.
  */
 public final class ChecksumWorker implements AutoCloseable {
 
@@ -36,14 +38,19 @@ public final class ChecksumWorker implements AutoCloseable {
         listener = newListener;
     }
 
-    /** Captures read views for a checksum. Called on the apply thread between two entries. If any collection is unavailable, this LSN gets no checksum. */
+    /**
+     * Captures read views for a checksum. Called on the apply thread between two entries. If any
+     * collection is unavailable, this LSN gets no checksum.
+     */
     public void capture(Lsn lsn) {
         if (listener == null) return;
         Dataset.ChecksumView view = dataset.checksumView();
         if (view == null) return;
         Capture superseded = next.getAndSet(new Capture(lsn, view));
-        if (superseded != null) superseded.close(); // a task is already queued and will find the newer capture
-        else if (!tasks.execute(this::computePending)) discardWaiting();
+        // A task is already queued and will find the newer capture.
+        if (superseded != null) {
+            superseded.close();
+        } else if (!tasks.execute(this::computePending)) discardWaiting();
     }
 
     private void computePending() {
@@ -60,7 +67,10 @@ public final class ChecksumWorker implements AutoCloseable {
         if (waiting != null) waiting.close();
     }
 
-    /** Stops accepting work. A running computation keeps its views until it ends, and its result is discarded. */
+    /**
+     * Stops accepting work. A running computation keeps its views until it ends, and its result is
+     * discarded.
+     */
     @Override
     public void close() {
         listener = null;

@@ -4,6 +4,7 @@ import io.lynse.storage.dataset.ScrubRateLimiter;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.resource.TaskGroup;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * Rereads all data of one store periodically, to detect silent disk corruption before a query does. Passes run on the
- * process's scrub thread, within its rate limit. The dataset makes a corrupt collection unavailable.
+ * Rereads all data of one store periodically, to detect silent disk corruption before a query does.
+ * Passes run on the process's scrub thread, within its rate limit. The dataset makes a corrupt
+ * collection unavailable.
  */
 public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
 
-    private static final long PASS_INTERVAL_MIN_NANOS = Duration.ofSeconds(10).toNanos(); // between the starts of consecutive passes
+    // Between the starts of consecutive passes.
+    private static final long PASS_INTERVAL_MIN_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final long VALIDITY_MIN_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -40,7 +43,9 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     private boolean scrubbedBefore;
     private long latestTicket; // identifies the pass that was scheduled last
 
-    /** @param pass reads all data once at the given pace, and returns whether it is intact */
+    /**
+     * @param pass reads all data once at the given pace, and returns whether it is intact
+     */
     public Scrubber(Predicate<ScrubRateLimiter> pass, StorageResources resources) {
         this.pass = pass;
         tasks = resources.newScrubTasks();
@@ -58,14 +63,19 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     }
 
     /**
-     * Requests a pass. The future completes when a pass that starts after this call finds no corruption.
+     * Requests a pass. The future completes when a pass that starts after this call finds no
+     * corruption.
      *
-     * <p>Requests repeat: members whose checksums differ request a pass at every checksum entry, and each must have verified its data. A pass can take hours, and longer on one member than on another. A requested pass therefore stays valid for twice its duration.
+     * <p>Requests repeat: members whose checksums differ request a pass at every checksum entry,
+     * and each must have verified its data. A pass can take hours, and longer on one member than on
+     * another. A requested pass therefore stays valid for twice its duration.
      */
     public CompletableFuture<Void> requestPass() {
         lock.lock();
         try {
-            if (System.nanoTime() - validUntilNanos < 0) return CompletableFuture.completedFuture(null);
+            if (System.nanoTime() - validUntilNanos < 0) {
+                return CompletableFuture.completedFuture(null);
+            }
             var request = new CompletableFuture<Void>();
             pendingRequests.add(request);
             if (!passRequested && !scrubbing) schedulePass(0);
@@ -114,8 +124,11 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
         lock.lock();
         try {
             scrubbing = false;
-            if (passRequested) schedulePass(0);
-            else if (continuous || !pendingRequests.isEmpty()) schedulePass(startNanos + PASS_INTERVAL_MIN_NANOS - System.nanoTime());
+            if (passRequested) {
+                schedulePass(0);
+            } else if (continuous || !pendingRequests.isEmpty()) {
+                schedulePass(startNanos + PASS_INTERVAL_MIN_NANOS - System.nanoTime());
+            }
         } finally {
             lock.unlock();
         }
@@ -153,14 +166,17 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     }
 
     /**
-     * Sleeps until the given time. Shutdown does not use an interrupt, which would close the file that is being opened.
+     * Sleeps until the given time. Shutdown does not use an interrupt, which would close the file
+     * that is being opened.
      *
      * @return false if the scrubber is stopping
      */
     private boolean sleepUntil(long nanos) {
         lock.lock();
         try {
-            for (long left = nanos - System.nanoTime(); !stopped && left > 0; left = nanos - System.nanoTime()) {
+            for (long left = nanos - System.nanoTime();
+                    !stopped && left > 0;
+                    left = nanos - System.nanoTime()) {
                 boolean unused = wakeUp.await(left, TimeUnit.NANOSECONDS);
             }
             return !stopped;
@@ -171,7 +187,9 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
         }
     }
 
-    /** Stops the scrub thread and waits for it. Must be called before the collections are closed. */
+    /**
+     * Stops the scrub thread and waits for it. Must be called before the collections are closed.
+     */
     @Override
     public void close() {
         lock.lock();

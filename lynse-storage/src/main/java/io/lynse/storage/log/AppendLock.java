@@ -2,11 +2,16 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.storage.log.Frame.EntryHeader;
+
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Grants exclusive access to the tail of the log, either to append one entry or to truncate. The frames of different entries are therefore never interleaved, and nothing is appended during a truncation. */
+/**
+ * Grants exclusive access to the tail of the log, either to append one entry or to truncate. The
+ * frames of different entries are therefore never interleaved, and nothing is appended during a
+ * truncation.
+ */
 final class AppendLock {
 
     private static final int VERSION_MAX = 0xFFFF;
@@ -14,13 +19,21 @@ final class AppendLock {
     private final LogSettings settings;
     private final LogState state;
     private final ReentrantLock lock;
-    private final Condition released; // Signalled when the append lock is released or the log stops.
+    // Signalled when the append lock is released or the log stops.
+    private final Condition released;
     private final Condition space; // Signalled when pending bytes are written or the log stops.
     private final LogThread thread;
     private final LogTruncator truncator;
     private boolean held;
 
-    AppendLock(LogSettings settings, LogState state, ReentrantLock lock, Condition released, Condition space, LogThread thread, LogTruncator truncator) {
+    AppendLock(
+            LogSettings settings,
+            LogState state,
+            ReentrantLock lock,
+            Condition released,
+            Condition space,
+            LogThread thread,
+            LogTruncator truncator) {
         this.settings = settings;
         this.state = state;
         this.lock = lock;
@@ -33,26 +46,43 @@ final class AppendLock {
     /** See {@link WriteAheadLog#begin}. */
     EntryAppender begin(Epoch epoch, int type, int version, long payloadBytes) {
         if (type < 1) throw new IllegalArgumentException("entry type must be at least 1: " + type);
-        if (version < 0 || version > VERSION_MAX) throw new IllegalArgumentException("entry version must fit in 16 unsigned bits: " + version);
-        if (payloadBytes < 0) throw new IllegalArgumentException("payload size must not be negative: " + payloadBytes);
+        if (version < 0 || version > VERSION_MAX) {
+            throw new IllegalArgumentException(
+                    "entry version must fit in 16 unsigned bits: " + version);
+        }
+        if (payloadBytes < 0) {
+            throw new IllegalArgumentException(
+                    "payload size must not be negative: " + payloadBytes);
+        }
         lock.lock();
         try {
             acquire();
             if (epoch.value() < state.epochs.last()) {
                 release();
-                throw new IllegalArgumentException("epoch " + epoch + " is older than the log's last epoch " + state.epochs.last());
+                throw new IllegalArgumentException(
+                        "epoch "
+                                + epoch
+                                + " is older than the log's last epoch "
+                                + state.epochs.last());
             }
-            return new EntryAppender(this, new EntryHeader(state.lastLsn() + 1, epoch.value(), type, version, payloadBytes), settings.frameBytesMax());
+            return new EntryAppender(
+                    this,
+                    new EntryHeader(
+                            state.lastLsn() + 1, epoch.value(), type, version, payloadBytes),
+                    settings.frameBytesMax());
         } finally {
             lock.unlock();
         }
     }
 
-    /** Appends one frame of the entry that holds the append lock. The last frame releases the lock. */
+    /**
+     * Appends one frame of the entry that holds the append lock. The last frame releases the lock.
+     */
     void put(EntryHeader entry, int index, boolean last, ByteBuffer payload) {
         lock.lock();
         try {
-            while (state.pending.bytes() + Frame.sizeFor(payload.remaining()) > settings.pendingBytesMax()) {
+            while (state.pending.bytes() + Frame.sizeFor(payload.remaining())
+                    > settings.pendingBytesMax()) {
                 thread.checkRunning();
                 thread.requestBufferSpace();
                 space.awaitUninterruptibly();
@@ -70,14 +100,19 @@ final class AppendLock {
     void abort(EntryHeader entry, int frames) {
         lock.lock();
         try {
-            if (frames > 0 && thread.isRunning()) thread.run(() -> truncator.truncateFrom(entry.lsn()));
+            if (frames > 0 && thread.isRunning()) {
+                thread.run(() -> truncator.truncateFrom(entry.lsn()));
+            }
         } finally {
             release();
             lock.unlock();
         }
     }
 
-    /** Runs a task while holding both the log's lock and the append lock. No entry is in progress during the task, including any work that it hands to the log thread. */
+    /**
+     * Runs a task while holding both the log's lock and the append lock. No entry is in progress
+     * during the task, including any work that it hands to the log thread.
+     */
     void runExclusively(Runnable task) {
         lock.lock();
         try {

@@ -2,9 +2,13 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.Frame.EntryHeader;
+
 import java.nio.ByteBuffer;
 
-/** Appends one entry in parts. It must be closed. Closing it before the last byte discards the entry. Not thread-safe. */
+/**
+ * Appends one entry in parts. It must be closed. Closing it before the last byte discards the
+ * entry. Not thread-safe.
+ */
 public final class EntryAppender implements AutoCloseable {
 
     private final AppendLock appendLock;
@@ -31,7 +35,8 @@ public final class EntryAppender implements AutoCloseable {
     }
 
     /**
-     * Appends the next part without changing the buffer's position. Blocks while too many bytes are waiting to be written. The last byte completes the entry and lets other threads append.
+     * Appends the next part without changing the buffer's position. Blocks while too many bytes are
+     * waiting to be written. The last byte completes the entry and lets other threads append.
      *
      * @return the entry's LSN
      * @throws IllegalArgumentException if the payload exceeds its declared size
@@ -40,11 +45,14 @@ public final class EntryAppender implements AutoCloseable {
     public Lsn add(ByteBuffer part) {
         if (ended) throw new IllegalStateException("the entry is already complete or aborted");
         if (bytes + part.remaining() > entry.payloadBytes()) {
-            throw new IllegalArgumentException("payload exceeds its declared size of " + entry.payloadBytes() + " bytes");
+            throw new IllegalArgumentException(
+                    "payload exceeds its declared size of " + entry.payloadBytes() + " bytes");
         }
         ByteBuffer remaining = part.duplicate();
         do {
-            ByteBuffer frame = remaining.slice(remaining.position(), Math.min(frameBytesMax, remaining.remaining()));
+            ByteBuffer frame =
+                    remaining.slice(
+                            remaining.position(), Math.min(frameBytesMax, remaining.remaining()));
             remaining.position(remaining.position() + frame.remaining());
             bytes += frame.remaining();
             boolean last = bytes == entry.payloadBytes();

@@ -2,6 +2,7 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,18 @@
 package io.lynse.storage.log;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
-/** Queues file operations for the log thread, so that they never run concurrently with a write. Trims have a separate queue, because they do not depend on pending frames and may free the disk space that those frames need. Guarded by the log's lock unless noted otherwise. */
+/**
+ * Queues file operations for the log thread, so that they never run concurrently with a write.
+ * Trims have a separate queue, because they do not depend on pending frames and may free the disk
+ * space that those frames need. Guarded by the log's lock unless noted otherwise.
+ */
 final class FileTasks {
 
     interface Work {

@@ -1,11 +1,15 @@
 package io.lynse.storage.log;
 
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
 /**
- * The header of one log frame. An entry consists of one or more frames. Each frame carries up to 1 MiB of the payload and can be verified on its own. Numbers are little-endian, and frames are 8-byte aligned in their segment.
+ * The header of one log frame. An entry consists of one or more frames. Each frame carries up to 1
+ * MiB of the payload and can be verified on its own. Numbers are little-endian, and frames are
+ * 8-byte aligned in their segment.
+ *
  * <pre>
  *  byte size
  *     0    8  segment id: random for each use of a segment file; serves as the magic number
@@ -23,12 +27,21 @@ import org.jspecify.annotations.Nullable;
  *    60    4  CRC32C of bytes 0 to 59
  *    64    n  payload, then 0 to 7 arbitrary padding bytes up to a multiple of 8
  * </pre>
- * The header has its own CRC, so that recovery can skip a corrupt payload and never trusts a corrupt length. The segment id prevents stale bytes in a recycled file from being read as frames. Clients do not know the id, so a payload cannot imitate a frame.
+ *
+ * The header has its own CRC, so that recovery can skip a corrupt payload and never trusts a
+ * corrupt length. The segment id prevents stale bytes in a recycled file from being read as frames.
+ * Clients do not know the id, so a payload cannot imitate a frame.
  *
  * @param durable the durable LSN when the frame was created
  * @param payloadBytes the payload size of this frame, from 0 to 1 MiB
  */
-record Frame(EntryHeader entry, int index, boolean last, long durable, int payloadBytes, int payloadCrc) {
+record Frame(
+        EntryHeader entry,
+        int index,
+        boolean last,
+        long durable,
+        int payloadBytes,
+        int payloadCrc) {
 
     static final int HEADER_BYTES = 64;
     static final int PAYLOAD_BYTES_MAX = 1 << 20;
@@ -66,18 +79,30 @@ record Frame(EntryHeader entry, int index, boolean last, long durable, int paylo
                 .putInt(offset + 60, crc(out, offset, 60));
     }
 
-    /** Reads the header at the given offset, which must be followed by at least {@link #HEADER_BYTES} bytes. Returns null if there is no valid header. */
+    /**
+     * Reads the header at the given offset, which must be followed by at least {@link
+     * #HEADER_BYTES} bytes. Returns null if there is no valid header.
+     */
     static @Nullable Frame read(ByteBuffer in, int offset, long segmentId) {
-        if (in.getLong(offset) != segmentId || in.getInt(offset + 60) != crc(in, offset, 60)) return null;
+        if (in.getLong(offset) != segmentId || in.getInt(offset + 60) != crc(in, offset, 60)) {
+            return null;
+        }
         int payloadBytes = in.getInt(offset + 52);
         if (payloadBytes < 0 || payloadBytes > PAYLOAD_BYTES_MAX) return null;
-        var entry = new EntryHeader(
-                in.getLong(offset + 8),
-                in.getLong(offset + 16),
-                in.getInt(offset + 44),
-                Short.toUnsignedInt(in.getShort(offset + 48)),
-                in.getLong(offset + 32));
-        return new Frame(entry, in.getInt(offset + 40), in.get(offset + 50) == 1, in.getLong(offset + 24), payloadBytes, in.getInt(offset + 56));
+        var entry =
+                new EntryHeader(
+                        in.getLong(offset + 8),
+                        in.getLong(offset + 16),
+                        in.getInt(offset + 44),
+                        Short.toUnsignedInt(in.getShort(offset + 48)),
+                        in.getLong(offset + 32));
+        return new Frame(
+                entry,
+                in.getInt(offset + 40),
+                in.get(offset + 50) == 1,
+                in.getLong(offset + 24),
+                payloadBytes,
+                in.getInt(offset + 56));
     }
 
     static int crc(ByteBuffer bytes, int from, int length) {

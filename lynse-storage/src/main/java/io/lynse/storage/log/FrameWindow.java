@@ -1,18 +1,25 @@
 package io.lynse.storage.log;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
 
-/** A sliding read buffer that decodes the frames of one segment. It never grows beyond one maximum-size frame (1 MiB), whatever lengths the data contains. */
+/**
+ * A sliding read buffer that decodes the frames of one segment. It never grows beyond one
+ * maximum-size frame (1 MiB), whatever lengths the data contains.
+ */
 final class FrameWindow {
 
     private static final int BYTES = 256 << 10;
 
     /** Supplies the bytes of a segment. */
     interface Source {
-        /** Reads bytes starting at {@code offset} into the buffer. Reads at least one byte unless the segment ends there. */
+        /**
+         * Reads bytes starting at {@code offset} into the buffer. Reads at least one byte unless
+         * the segment ends there.
+         */
         void fill(int offset, ByteBuffer into) throws IOException;
     }
 
@@ -21,39 +28,65 @@ final class FrameWindow {
     private ByteBuffer bytes;
     private int start; // The segment offset of the first buffered byte.
 
-    /** @param reuse a discarded window whose buffer this one takes over, or null */
+    /**
+     * @param reuse a discarded window whose buffer this one takes over, or null
+     */
     FrameWindow(Source source, long segmentId, @Nullable FrameWindow reuse) {
         this.source = source;
         this.segmentId = segmentId;
-        bytes = (reuse == null ? ByteBuffer.allocateDirect(BYTES) : reuse.bytes).order(ByteOrder.LITTLE_ENDIAN).limit(0);
+        bytes =
+                (reuse == null ? ByteBuffer.allocateDirect(BYTES) : reuse.bytes)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .limit(0);
     }
 
-    /** Returns the frame at {@code offset} after verifying its payload, or null if there is no valid frame. {@link #payload} then returns its bytes. */
+    /**
+     * Returns the frame at {@code offset} after verifying its payload, or null if there is no valid
+     * frame. {@link #payload} then returns its bytes.
+     */
     @Nullable Frame frameAt(int offset) throws IOException {
         Frame frame = headerAt(offset);
         if (frame == null || !load(offset, Frame.HEADER_BYTES + frame.payloadBytes())) return null;
-        return Frame.crc(bytes, offset - start + Frame.HEADER_BYTES, frame.payloadBytes()) == frame.payloadCrc() ? frame : null;
+        return Frame.crc(bytes, offset - start + Frame.HEADER_BYTES, frame.payloadBytes())
+                        == frame.payloadCrc()
+                ? frame
+                : null;
     }
 
     /** Returns the frame header at {@code offset}, or null if there is no valid header. */
     @Nullable Frame headerAt(int offset) throws IOException {
-        return load(offset, Frame.HEADER_BYTES) ? Frame.read(bytes, offset - start, segmentId) : null;
+        return load(offset, Frame.HEADER_BYTES)
+                ? Frame.read(bytes, offset - start, segmentId)
+                : null;
     }
 
-    /** Returns the payload of the frame at {@code offset}. The buffer is valid until the window moves. */
+    /**
+     * Returns the payload of the frame at {@code offset}. The buffer is valid until the window
+     * moves.
+     */
     ByteBuffer payload(int offset, Frame frame) {
         return bytes.slice(offset - start + Frame.HEADER_BYTES, frame.payloadBytes());
     }
 
-    /** Loads {@code length} bytes starting at {@code offset}. Returns false if the segment ends first. */
+    /**
+     * Loads {@code length} bytes starting at {@code offset}. Returns false if the segment ends
+     * first.
+     */
     private boolean load(int offset, int length) throws IOException {
         int position = offset - start;
         if (position >= 0 && position + length <= bytes.limit()) return true;
-        if (position >= 0 && position < bytes.limit()) bytes.position(position).compact().flip();
-        else bytes.limit(0);
+        if (position >= 0 && position < bytes.limit()) {
+            bytes.position(position).compact().flip();
+        } else {
+            bytes.limit(0);
+        }
         start = offset;
         if (length > bytes.capacity()) {
-            bytes = ByteBuffer.allocateDirect(Frame.sizeFor(Frame.PAYLOAD_BYTES_MAX)).order(ByteOrder.LITTLE_ENDIAN).put(bytes.position(0)).flip();
+            bytes =
+                    ByteBuffer.allocateDirect(Frame.sizeFor(Frame.PAYLOAD_BYTES_MAX))
+                            .order(ByteOrder.LITTLE_ENDIAN)
+                            .put(bytes.position(0))
+                            .flip();
         }
         while (bytes.limit() < length) {
             int buffered = bytes.limit();

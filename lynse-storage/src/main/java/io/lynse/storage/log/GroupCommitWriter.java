@@ -1,6 +1,10 @@
 package io.lynse.storage.log;
 
 import io.lynse.storage.disk.DiskFull;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -9,10 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Writes frames to the segment files, creates the files on demand, and fsyncs them. Used only by the log thread unless noted otherwise. */
+/**
+ * Writes frames to the segment files, creates the files on demand, and fsyncs them. Used only by
+ * the log thread unless noted otherwise.
+ */
 final class GroupCommitWriter {
 
     private static final Duration DISK_FULL_RETRY_INTERVAL = Duration.ofMillis(500);
@@ -30,7 +35,9 @@ final class GroupCommitWriter {
     private volatile boolean stalled;
     private boolean retryOnDiskFull = true; // Guarded by the lock.
 
-    /** @param work signalled when a trim is queued or the writer should stop waiting for disk space */
+    /**
+     * @param work signalled when a trim is queued or the writer should stop waiting for disk space
+     */
     GroupCommitWriter(SegmentFiles files, FileTasks tasks, ReentrantLock lock, Condition work) {
         this.files = files;
         this.tasks = tasks;
@@ -41,19 +48,26 @@ final class GroupCommitWriter {
     void write(List<PendingFrames.Run> runs) throws IOException {
         for (PendingFrames.Run run : runs) {
             Segment segment = run.segment;
-            retryWhileDiskFull(() -> {
-                if (segment.file == null) files.create(segment);
-                Objects.requireNonNull(segment.file).write(run.content(), run.offset);
-            });
+            retryWhileDiskFull(
+                    () -> {
+                        if (segment.file == null) files.create(segment);
+                        Objects.requireNonNull(segment.file).write(run.content(), run.offset);
+                    });
             dirty.add(segment);
-            if (run.end() > segment.header.capacity() / 2) files.prepareNext(segment.header.capacity());
+            if (run.end() > segment.header.capacity() / 2) {
+                files.prepareNext(segment.header.capacity());
+            }
         }
     }
 
-    /** Fsyncs all written segments. It must not be retried after a failure, because the kernel may have dropped the data and cleared the error. */
+    /**
+     * Fsyncs all written segments. It must not be retried after a failure, because the kernel may
+     * have dropped the data and cleared the error.
+     */
     void sync() throws IOException {
         for (Segment segment : dirty) {
-            if (segment.file != null) segment.file.sync(); // The file is null if the segment was truncated or trimmed in the meantime.
+            // The file is null if the segment was truncated or trimmed in the meantime.
+            if (segment.file != null) segment.file.sync();
         }
         dirty.clear();
     }
@@ -64,7 +78,10 @@ final class GroupCommitWriter {
             try {
                 if (segment.file != null) segment.file.close();
             } catch (IOException closeFailure) {
-                LOG.atWarn().setCause(closeFailure).addKeyValue("file", segment.header.fileName()).log("failed to close log segment");
+                LOG.atWarn()
+                        .setCause(closeFailure)
+                        .addKeyValue("file", segment.header.fileName())
+                        .log("failed to close log segment");
             }
         }
     }
@@ -74,13 +91,21 @@ final class GroupCommitWriter {
         return stalled;
     }
 
-    /** Makes a full disk fail the log like any other I/O error from now on. Any thread may call this while holding the lock. */
+    /**
+     * Makes a full disk fail the log like any other I/O error from now on. Any thread may call this
+     * while holding the lock.
+     */
     void stopWaitingForDiskSpace() {
         retryOnDiskFull = false;
         work.signal();
     }
 
-    /** Runs a write and retries it while the disk is full. This is safe because the frames are still in memory and a failed write has acknowledged nothing. A failed fsync of a segment, in contrast, is fatal. A failed fsync of a new file can be retried, because the file is created again. */
+    /**
+     * Runs a write and retries it while the disk is full. This is safe because the frames are still
+     * in memory and a failed write has acknowledged nothing. A failed fsync of a segment, in
+     * contrast, is fatal. A failed fsync of a new file can be retried, because the file is created
+     * again.
+     */
     private void retryWhileDiskFull(WriteAction action) throws IOException {
         while (true) {
             try {
@@ -90,19 +115,28 @@ final class GroupCommitWriter {
                 return;
             } catch (IOException failed) {
                 if (!DiskFull.isCauseOf(failed)) throw failed;
-                if (!stalled) LOG.atError().setCause(failed).log("disk is full; log writes are stalled until space is freed");
+                if (!stalled) {
+                    LOG.atError()
+                            .setCause(failed)
+                            .log("disk is full; log writes are stalled until space is freed");
+                }
                 stalled = true;
                 if (!awaitRetry()) throw failed;
             }
         }
     }
 
-    /** Waits for the retry interval or for a trim, and runs any queued trims because they may free space. Returns false if the write must not be retried. */
+    /**
+     * Waits for the retry interval or for a trim, and runs any queued trims because they may free
+     * space. Returns false if the write must not be retried.
+     */
     private boolean awaitRetry() throws IOException {
         lock.lock();
         try {
             long remainingNanos = DISK_FULL_RETRY_INTERVAL.toNanos();
-            while (retryOnDiskFull && remainingNanos > 0 && !tasks.hasTrims()) remainingNanos = work.awaitNanos(remainingNanos);
+            while (retryOnDiskFull && remainingNanos > 0 && !tasks.hasTrims()) {
+                remainingNanos = work.awaitNanos(remainingNanos);
+            }
             if (!retryOnDiskFull) return false;
         } catch (InterruptedException interrupted) {
             return true; // This thread is never interrupted deliberately.

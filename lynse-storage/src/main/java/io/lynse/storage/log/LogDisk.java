@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The directory that stores the log, as an interface so that tests can simulate power failures. File data may be lost until {@link File#sync}. Creations, renames and deletions may be lost until {@link #syncDirectory}. */
+/**
+ * The directory that stores the log, as an interface so that tests can simulate power failures.
+ * File data may be lost until {@link File#sync}. Creations, renames and deletions may be lost until
+ * {@link #syncDirectory}.
+ */
 interface LogDisk {
 
     /** Returns the names of all files, in any order. */

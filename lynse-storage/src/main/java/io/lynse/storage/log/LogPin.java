@@ -1,9 +1,14 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
+
 import java.time.Duration;
 
-/** Prevents the log from being trimmed past an entry, for example while a new follower copies a checkpoint. The pin expires after {@link RetentionLimits#pinAgeMax} or when disk space runs low, and readers may then get {@link LogTrimmedException}. Thread-safe. */
+/**
+ * Prevents the log from being trimmed past an entry, for example while a new follower copies a
+ * checkpoint. The pin expires after {@link RetentionLimits#pinAgeMax} or when disk space runs low,
+ * and readers may then get {@link LogTrimmedException}. Thread-safe.
+ */
 public final class LogPin implements AutoCloseable {
 
     private final Retention retention;
@@ -13,7 +18,13 @@ public final class LogPin implements AutoCloseable {
     private final Runnable expire;
     private final long createdNanos;
 
-    LogPin(Retention retention, Lsn from, String owner, String reason, Runnable expire, long createdNanos) {
+    LogPin(
+            Retention retention,
+            Lsn from,
+            String owner,
+            String reason,
+            Runnable expire,
+            long createdNanos) {
         this.retention = retention;
         this.from = from;
         this.owner = owner;
@@ -36,7 +47,8 @@ public final class LogPin implements AutoCloseable {
     }
 
     RetentionClaim.Pin claim(long nowNanos) {
-        return new RetentionClaim.Pin(owner, reason, from, Duration.ofNanos(nowNanos - createdNanos));
+        return new RetentionClaim.Pin(
+                owner, reason, from, Duration.ofNanos(nowNanos - createdNanos));
     }
 
     /** Expires the pin after letting its owner release whatever depends on it. */

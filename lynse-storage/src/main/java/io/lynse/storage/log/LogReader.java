@@ -2,12 +2,19 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
-/** Reads the log sequentially while it is being appended to. {@link #next} returns whole entries. {@link #nextFrame} returns single frames, including those of an incomplete entry. Not thread-safe. Each reader opens its own file handles, so interrupting its thread does not affect other users of the log. */
+/**
+ * Reads the log sequentially while it is being appended to. {@link #next} returns whole entries.
+ * {@link #nextFrame} returns single frames, including those of an incomplete entry. Not
+ * thread-safe. Each reader opens its own file handles, so interrupting its thread does not affect
+ * other users of the log.
+ */
 public final class LogReader implements AutoCloseable {
 
     /** Allocates the buffer for an entry's payload. */
@@ -36,11 +43,13 @@ public final class LogReader implements AutoCloseable {
     }
 
     /**
-     * Returns the next entry, or null at the current end of the log. A later call may return more entries.
+     * Returns the next entry, or null at the current end of the log. A later call may return more
+     * entries.
      *
      * @throws LogTrimmedException if the entry has been trimmed
      * @throws LogCorruptedException if the entry is corrupt
-     * @throws IllegalStateException if entries that were already read have been truncated, or if this entry was partially read
+     * @throws IllegalStateException if entries that were already read have been truncated, or if
+     *     this entry was partially read
      * @throws UncheckedIOException on an I/O error
      */
     public @Nullable LogEntry next() {
@@ -50,26 +59,48 @@ public final class LogReader implements AutoCloseable {
     /**
      * Returns the next entry, using a custom allocator.
      *
-     * @param allocator allocates the payload of a multi-frame entry. Single-frame payloads are allocated on the heap.
+     * @param allocator allocates the payload of a multi-frame entry. Single-frame payloads are
+     *     allocated on the heap.
      */
     public @Nullable LogEntry next(Allocator allocator) {
-        if (index != 0) throw new IllegalStateException("cannot read a whole entry: the reader is at frame " + index + " of entry " + lsn);
+        if (index != 0) {
+            throw new IllegalStateException(
+                    "cannot read a whole entry: the reader is at frame "
+                            + index
+                            + " of entry "
+                            + lsn);
+        }
         if (!hasCompleteEntry(lsn)) return null;
         ByteBuffer payload = null;
         Frame frame;
         do {
             frame = peekFrame();
-            if (frame == null && payload == null) return null; // The entry was truncated concurrently.
+            // The entry was truncated concurrently.
+            if (frame == null && payload == null) return null;
             if (frame == null) throw truncated();
-            // The size is trustworthy, because the header CRC is valid and the entry is known to be complete.
-            if (payload == null) payload = frame.last() ? ByteBuffer.allocate(frame.payloadBytes()) : allocator.allocate(Math.toIntExact(frame.entry().payloadBytes()));
+            // The size is trustworthy, because the header CRC is valid and the entry is known to be
+            // complete.
+            if (payload == null) {
+                payload =
+                        frame.last()
+                                ? ByteBuffer.allocate(frame.payloadBytes())
+                                : allocator.allocate(Math.toIntExact(frame.entry().payloadBytes()));
+            }
             consume(frame, payload);
         } while (!frame.last());
         Frame.EntryHeader entry = frame.entry();
-        return new LogEntry(new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), payload.flip());
+        return new LogEntry(
+                new Lsn(entry.lsn()),
+                new Epoch(entry.epoch()),
+                entry.type(),
+                entry.version(),
+                payload.flip());
     }
 
-    /** Returns the next frame, or null at the current end of the log. Throws the same exceptions as {@link #next}. */
+    /**
+     * Returns the next frame, or null at the current end of the log. Throws the same exceptions as
+     * {@link #next}.
+     */
     public @Nullable LogFrame nextFrame() {
         Frame frame = peekFrame();
         if (frame == null) return null;
@@ -77,16 +108,27 @@ public final class LogReader implements AutoCloseable {
         consume(frame, payload);
         Frame.EntryHeader entry = frame.entry();
         return new LogFrame(
-                new Lsn(entry.lsn()), new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payloadBytes(), frame.index(), frame.last(), payload.flip());
+                new Lsn(entry.lsn()),
+                new Epoch(entry.epoch()),
+                entry.type(),
+                entry.version(),
+                entry.payloadBytes(),
+                frame.index(),
+                frame.last(),
+                payload.flip());
     }
 
-    /** Loads the next frame into the window without consuming it. Returns null at the end of the log. */
+    /**
+     * Loads the next frame into the window without consuming it. Returns null at the end of the
+     * log.
+     */
     private @Nullable Frame peekFrame() {
         try {
             return advance();
         } catch (IOException failure) {
             ReadableLog.Extent now = log.extent(segment);
-            if (now.generation() != generation) return peekFrame(); // A truncation deleted the file.
+            // A truncation deleted the file.
+            if (now.generation() != generation) return peekFrame();
             if (now.dropped()) throw trimmed();
             throw new UncheckedIOException("cannot read the log: " + failure.getMessage(), failure);
         }
@@ -125,24 +167,40 @@ public final class LogReader implements AutoCloseable {
     private @Nullable Frame advance() throws IOException {
         while (true) {
             ReadableLog.Extent extent = log.extent(segment);
-            if (extent.generation() != generation) relocate();
-            else if (extent.dropped()) throw trimmed();
-            else if (offset < extent.end()) {
+            if (extent.generation() != generation) {
+                relocate();
+            } else if (extent.dropped()) {
+                throw trimmed();
+            } else if (offset < extent.end()) {
                 Frame frame = window.frameAt(offset);
-                if (frame != null && shouldSkip(frame)) offset += frame.size();
-                else if (frame != null && frame.entry().lsn() == lsn && frame.index() == index) return frame;
-                else if (unchanged(extent)) throw new LogCorruptedException(log.path(segment), offset, new Lsn(lsn), "unreadable frame");
-            } else if (extent.next() != null) moveTo(extent.next(), SegmentHeader.BYTES);
-            else return null;
+                if (frame != null && shouldSkip(frame)) {
+                    offset += frame.size();
+                } else if (frame != null && frame.entry().lsn() == lsn && frame.index() == index) {
+                    return frame;
+                } else if (unchanged(extent)) {
+                    throw new LogCorruptedException(
+                            log.path(segment), offset, new Lsn(lsn), "unreadable frame");
+                }
+            } else if (extent.next() != null) {
+                moveTo(extent.next(), SegmentHeader.BYTES);
+            } else {
+                return null;
+            }
         }
     }
 
-    /** Returns whether to skip a frame: either a marker, or a frame between the indexed position and the requested entry. */
+    /**
+     * Returns whether to skip a frame: either a marker, or a frame between the indexed position and
+     * the requested entry.
+     */
     private boolean shouldSkip(Frame frame) {
         return frame.isMarker() || frame.entry().lsn() < lsn;
     }
 
-    /** Returns whether the segment was neither truncated nor trimmed during the read. Otherwise, the bytes may have changed concurrently. */
+    /**
+     * Returns whether the segment was neither truncated nor trimmed during the read. Otherwise, the
+     * bytes may have changed concurrently.
+     */
     private boolean unchanged(ReadableLog.Extent seen) {
         ReadableLog.Extent now = log.extent(segment);
         return now.generation() == seen.generation() && !now.dropped();
@@ -155,11 +213,16 @@ public final class LogReader implements AutoCloseable {
      */
     private boolean hasCompleteEntry(long entry) {
         ReadableLog.Extent extent = log.extent(segment);
-        if (extent.generation() != generation && log.lowestTruncationSince(generation) < entry) throw truncated();
+        if (extent.generation() != generation && log.lowestTruncationSince(generation) < entry) {
+            throw truncated();
+        }
         return entry <= log.lastLsn();
     }
 
-    /** Repositions the reader after a truncation. Entries already read must still exist, and buffered bytes are discarded. */
+    /**
+     * Repositions the reader after a truncation. Entries already read must still exist, and
+     * buffered bytes are discarded.
+     */
     private void relocate() throws IOException {
         long truncatedAt = log.lowestTruncationSince(generation);
         if (truncatedAt < lsn || (truncatedAt == lsn && index > 0)) throw truncated();
@@ -194,6 +257,7 @@ public final class LogReader implements AutoCloseable {
     }
 
     private IllegalStateException truncated() {
-        return new IllegalStateException("entries already read before LSN " + lsn + " have been truncated");
+        return new IllegalStateException(
+                "entries already read before LSN " + lsn + " have been truncated");
     }
 }

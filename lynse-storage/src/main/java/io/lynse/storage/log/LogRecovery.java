@@ -1,24 +1,35 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the log files after a restart, so that appends can continue.
  *
- * <p>Recovery reads all frames in order. The log ends at the first frame that is missing or fails its CRC. Every frame records the durable LSN at the time it was created. The highest such LSN in any frame, including frames after the invalid one, decides what that means:
+ * <p>Recovery reads all frames in order. The log ends at the first frame that is missing or fails
+ * its CRC. Every frame records the durable LSN at the time it was created. The highest such LSN in
+ * any frame, including frames after the invalid one, decides what that means:
+ *
  * <ul>
- * <li>If the missing entry was durable, the log is <b>corrupt</b>. Recovery reports this and never truncates it away.
- * <li>Otherwise, the entry was never acknowledged, and this is a <b>torn tail</b>. The log is truncated at the start of that entry, and the rest is zeroed and fsynced before any append. Without that, stale frames could become reachable again when new frames of the same length are written before them.
+ *   <li>If the missing entry was durable, the log is <b>corrupt</b>. Recovery reports this and
+ *       never truncates it away.
+ *   <li>Otherwise, the entry was never acknowledged, and this is a <b>torn tail</b>. The log is
+ *       truncated at the start of that entry, and the rest is zeroed and fsynced before any append.
+ *       Without that, stale frames could become reachable again when new frames of the same length
+ *       are written before them.
  * </ul>
- * Corruption in segments that are no longer needed is not fatal: the log then starts after them. Recovery makes one pass over the whole log and verifies every CRC.
+ *
+ * Corruption in segments that are no longer needed is not fatal: the log then starts after them.
+ * Recovery makes one pass over the whole log and verifies every CRC.
  */
 final class LogRecovery {
 
@@ -30,15 +41,18 @@ final class LogRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final EpochTable epochs = new EpochTable();
     private final Lsn needed;
-    private final long requiredUpTo; // The last entry that must exist if a frame records it as durable.
+    // The last entry that must exist if a frame records it as durable.
+    private final long requiredUpTo;
 
     private long recordedDurable;
     private long lsn = 1; // The entry expected next, or in progress.
     private int index; // The index of its next frame.
     private long epoch;
-    private Frame.@Nullable EntryHeader openEntry; // The entry whose last frame has not been read yet.
+    // The entry whose last frame has not been read yet.
+    private Frame.@Nullable EntryHeader openEntry;
     private long openBytes;
-    private int startSegment = -1; // Where the open entry starts, or -1 if that segment was trimmed.
+    // Where the open entry starts, or -1 if that segment was trimmed.
+    private int startSegment = -1;
     private int startOffset;
 
     private LogRecovery(LogDisk disk, SegmentFiles files, long requiredUpTo, Lsn needed) {
@@ -48,13 +62,19 @@ final class LogRecovery {
         this.requiredUpTo = requiredUpTo;
     }
 
-    /** @param needed the first entry that must be intact. Earlier entries may be corrupt. */
+    /**
+     * @param needed the first entry that must be intact. Earlier entries may be corrupt.
+     */
     static RecoveredLog run(LogDisk disk, SegmentFiles files, Lsn needed) throws IOException {
         return new LogRecovery(disk, files, Long.MAX_VALUE, needed).recover();
     }
 
-    /** @param completeUpTo the last entry that the copy must contain. Later frames may be missing even if they were durable. */
-    static RecoveredLog ofCopy(LogDisk disk, SegmentFiles files, Lsn completeUpTo) throws IOException {
+    /**
+     * @param completeUpTo the last entry that the copy must contain. Later frames may be missing
+     *     even if they were durable.
+     */
+    static RecoveredLog ofCopy(LogDisk disk, SegmentFiles files, Lsn completeUpTo)
+            throws IOException {
         return new LogRecovery(disk, files, completeUpTo.value(), Lsn.NONE.next()).recover();
     }
 
@@ -72,22 +92,38 @@ final class LogRecovery {
         boolean hasFramesAfterEnd = scanPastEnd(end);
         if (lsn <= Math.min(recordedDurable, requiredUpTo) || (index > 0 && startSegment < 0)) {
             Segment segment = segments.get(end);
-            var corruption = new LogCorruptedException(
-                    disk.path(segment.header.fileName()), segment.end(), new Lsn(lsn), "missing or invalid frame " + index + " of a durable entry");
-            if (end + 1 == segments.size() || segments.get(end + 1).header.firstWholeLsn() > needed.value()) throw corruption;
-            LOG.atWarn().setCause(corruption).addKeyValue("needed_from", needed).log("dropped corrupt log segments that are covered by a checkpoint");
+            var corruption =
+                    new LogCorruptedException(
+                            disk.path(segment.header.fileName()),
+                            segment.end(),
+                            new Lsn(lsn),
+                            "missing or invalid frame " + index + " of a durable entry");
+            if (end + 1 == segments.size()
+                    || segments.get(end + 1).header.firstWholeLsn() > needed.value()) {
+                throw corruption;
+            }
+            LOG.atWarn()
+                    .setCause(corruption)
+                    .addKeyValue("needed_from", needed)
+                    .log("dropped corrupt log segments that are covered by a checkpoint");
             return recoverAfter(end);
         }
         truncateTail(end, hasFramesAfterEnd);
         epochs.trim(first.firstWholeLsn());
-        if (requiredUpTo < Long.MAX_VALUE) recordedDurable = 0; // The files of a copy may never have been fsynced.
+        // The files of a copy may never have been fsynced.
+        if (requiredUpTo < Long.MAX_VALUE) recordedDurable = 0;
         syncUnconfirmedTail();
         return new RecoveredLog(segments, epochs, lsn - 1, recordedDurable);
     }
 
-    /** Drops the segments up to the corrupt one and recovers again. Deletes the oldest first, so that a crash leaves no gap. */
+    /**
+     * Drops the segments up to the corrupt one and recovers again. Deletes the oldest first, so
+     * that a crash leaves no gap.
+     */
     private RecoveredLog recoverAfter(int corruptSegment) throws IOException {
-        for (Segment kept : segments.subList(corruptSegment + 1, segments.size())) Objects.requireNonNull(kept.file).close();
+        for (Segment kept : segments.subList(corruptSegment + 1, segments.size())) {
+            Objects.requireNonNull(kept.file).close();
+        }
         for (Segment dropped : segments.subList(0, corruptSegment + 1)) files.remove(dropped);
         return new LogRecovery(disk, files, requiredUpTo, needed).recover();
     }
@@ -97,18 +133,24 @@ final class LogRecovery {
         Lsn unknown = Lsn.NONE;
         if (!segments.isEmpty() && segments.getLast().header.sequence() + 1 != sequence) {
             String missing = SegmentFiles.name(segments.getLast().header.sequence() + 1);
-            throw new LogCorruptedException(disk.path(missing), 0, unknown, "the segment file is missing");
+            throw new LogCorruptedException(
+                    disk.path(missing), 0, unknown, "the segment file is missing");
         }
         LogDisk.File file = disk.open(name);
         SegmentHeader header = SegmentHeader.read(file);
         if (header == null || header.sequence() != sequence) {
             file.close();
-            throw new LogCorruptedException(disk.path(name), 0, unknown, "unreadable segment header");
+            throw new LogCorruptedException(
+                    disk.path(name), 0, unknown, "unreadable segment header");
         }
         long size = file.size();
         if (size != header.capacity()) {
             file.close();
-            throw new LogCorruptedException(disk.path(name), size, unknown, "truncated segment file (expected " + header.capacity() + " bytes)");
+            throw new LogCorruptedException(
+                    disk.path(name),
+                    size,
+                    unknown,
+                    "truncated segment file (expected " + header.capacity() + " bytes)");
         }
         var segment = new Segment(header);
         segment.file = file;
@@ -116,13 +158,18 @@ final class LogRecovery {
         return segment;
     }
 
-    /** Reads frames until one is missing or invalid. Returns the index of the segment in which the log ends. That segment's end offset is the end of the log. */
+    /**
+     * Reads frames until one is missing or invalid. Returns the index of the segment in which the
+     * log ends. That segment's end offset is the end of the log.
+     */
     private int readFrames() throws IOException {
         FrameWindow window = null;
         for (int segmentIndex = 0; ; segmentIndex++) {
             Segment segment = segments.get(segmentIndex);
             window = new FrameWindow(source(segment), segment.header.id(), window);
-            for (Frame frame = window.frameAt(segment.end()); frame != null && isExpected(frame); frame = window.frameAt(segment.end())) {
+            for (Frame frame = window.frameAt(segment.end());
+                    frame != null && isExpected(frame);
+                    frame = window.frameAt(segment.end())) {
                 accept(frame, segmentIndex, segment);
             }
             segment.writtenUpTo(segment.end());
@@ -138,7 +185,8 @@ final class LogRecovery {
         if (entry.lsn() != lsn || frame.index() != index || entry.epoch() < epoch) return false;
         if (index == 0) return frame.last() == (frame.payloadBytes() == entry.payloadBytes());
         if (openEntry == null) return true; // The rest of an entry whose start was trimmed.
-        return entry.equals(openEntry) && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
+        return entry.equals(openEntry)
+                && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
     }
 
     private void accept(Frame frame, int segmentIndex, Segment segment) {
@@ -165,13 +213,18 @@ final class LogRecovery {
         }
     }
 
-    /** Scans past the end of the log for frame headers and records their durable LSNs. Returns whether it found any. */
+    /**
+     * Scans past the end of the log for frame headers and records their durable LSNs. Returns
+     * whether it found any.
+     */
     private boolean scanPastEnd(int segmentIndex) throws IOException {
         boolean any = false;
         for (int i = segmentIndex; i < segments.size(); i++) {
             Segment segment = segments.get(i);
             var window = new FrameWindow(source(segment), segment.header.id(), null);
-            for (int offset = segment.end(); offset + Frame.HEADER_BYTES <= segment.header.capacity(); offset += 8) {
+            for (int offset = segment.end();
+                    offset + Frame.HEADER_BYTES <= segment.header.capacity();
+                    offset += 8) {
                 Frame frame = window.headerAt(offset);
                 if (frame == null) continue;
                 any = true;
@@ -186,22 +239,34 @@ final class LogRecovery {
         int segmentIndex = index > 0 ? startSegment : end;
         Segment segment = segments.get(segmentIndex);
         int offset = index > 0 ? startOffset : segment.end();
-        for (int last = segments.size() - 1; last > segmentIndex; last--) files.remove(segments.remove(last));
+        for (int last = segments.size() - 1; last > segmentIndex; last--) {
+            files.remove(segments.remove(last));
+        }
         if (index > 0 || hasFramesAfterEnd) {
-            SegmentFiles.zero(Objects.requireNonNull(segment.file), offset, segment.header.capacity());
+            SegmentFiles.zero(
+                    Objects.requireNonNull(segment.file), offset, segment.header.capacity());
         }
         segment.truncate(offset);
         index = 0;
     }
 
-    /** Fsyncs the truncation and the recovered entries, which may exist only in the page cache after a process crash. Data that is not recorded as durable is rewritten first. After a failed fsync, the kernel marks the pages clean, so another fsync would succeed without writing them. */
+    /**
+     * Fsyncs the truncation and the recovered entries, which may exist only in the page cache after
+     * a process crash. Data that is not recorded as durable is rewritten first. After a failed
+     * fsync, the kernel marks the pages clean, so another fsync would succeed without writing them.
+     */
     private void syncUnconfirmedTail() throws IOException {
         for (int i = segments.size() - 1; i >= 0; i--) {
             Segment segment = segments.get(i);
             LogDisk.File file = Objects.requireNonNull(segment.file);
             boolean containsDurableLsn = segment.header.firstLsn() <= recordedDurable;
             // The files of a copy were just written, so they need no rewrite.
-            if (requiredUpTo == Long.MAX_VALUE) rewrite(file, containsDurableLsn ? segment.offsetBefore(recordedDurable) : 0, segment.end());
+            if (requiredUpTo == Long.MAX_VALUE) {
+                rewrite(
+                        file,
+                        containsDurableLsn ? segment.offsetBefore(recordedDurable) : 0,
+                        segment.end());
+            }
             file.sync();
             if (containsDurableLsn) return;
         }

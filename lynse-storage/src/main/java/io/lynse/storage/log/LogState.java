@@ -3,13 +3,18 @@ package io.lynse.storage.log;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.Frame.EntryHeader;
 import io.lynse.storage.log.RetentionPolicy.SegmentBytes;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
-/** The in-memory state of the log: its segments, its last and durable LSNs, and the frames not yet written. Performs no I/O. Guarded by the log's lock. */
+/**
+ * The in-memory state of the log: its segments, its last and durable LSNs, and the frames not yet
+ * written. Performs no I/O. Guarded by the log's lock.
+ */
 final class LogState {
 
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -23,13 +28,18 @@ final class LogState {
     private long lastLsn;
     private long durable;
     private long recordedDurable; // The durable LSN recorded in the newest frame.
-    private final List<Long> truncations = new ArrayList<>(); // The LSN of every truncation since startup. Truncations are rare.
+    // The LSN of every truncation since startup. Truncations are rare.
+    private final List<Long> truncations = new ArrayList<>();
 
     /**
      * @param recovered the result of recovery. All of its entries are durable.
      * @param segmentIds a source of random segment ids
      */
-    LogState(RecoveredLog recovered, LogSettings settings, SegmentFiles files, LongSupplier segmentIds) {
+    LogState(
+            RecoveredLog recovered,
+            LogSettings settings,
+            SegmentFiles files,
+            LongSupplier segmentIds) {
         this.segments = recovered.segments();
         this.epochs = recovered.epochs();
         this.files = files;
@@ -67,7 +77,10 @@ final class LogState {
     }
 
     long lowestTruncationSince(int generation) {
-        return truncations.subList(generation, truncations.size()).stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+        return truncations.subList(generation, truncations.size()).stream()
+                .mapToLong(Long::longValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns the highest durable LSN that is recorded in a frame. */
@@ -93,7 +106,13 @@ final class LogState {
     /** Appends a marker frame that records the durable LSN. Allowed only between entries. */
     void putMarker() {
         rollIfFull(Frame.HEADER_BYTES, lastLsn + 1, 0);
-        pending.add(active(), new EntryHeader(lastLsn, epochs.last(), Frame.MARKER_TYPE, 0, 0), 0, true, durable, EMPTY);
+        pending.add(
+                active(),
+                new EntryHeader(lastLsn, epochs.last(), Frame.MARKER_TYPE, 0, 0),
+                0,
+                true,
+                durable,
+                EMPTY);
         recordedDurable = durable;
     }
 
@@ -103,20 +122,36 @@ final class LogState {
 
     private void startSegment(long nextLsn, int nextIndex) {
         @Nullable Segment previous = segments.isEmpty() ? null : segments.getLast();
-        if (previous == null) segments.add(firstSegment(1, nextLsn - 1, 0));
-        else segments.add(new Segment(new SegmentHeader(
-                files.capacityAfter(previous.header.capacity()),
-                segmentIds.getAsLong(),
-                previous.header.sequence() + 1,
-                nextLsn,
-                nextIndex,
-                durable,
-                epochs.last())));
+        if (previous == null) {
+            segments.add(firstSegment(1, nextLsn - 1, 0));
+        } else {
+            segments.add(
+                    new Segment(
+                            new SegmentHeader(
+                                    files.capacityAfter(previous.header.capacity()),
+                                    segmentIds.getAsLong(),
+                                    previous.header.sequence() + 1,
+                                    nextLsn,
+                                    nextIndex,
+                                    durable,
+                                    epochs.last())));
+        }
     }
 
-    /** Creates the first segment of a log that continues after entry {@code last}, whose epoch is {@code epoch}. */
+    /**
+     * Creates the first segment of a log that continues after entry {@code last}, whose epoch is
+     * {@code epoch}.
+     */
     Segment firstSegment(long sequence, long last, long epoch) {
-        return new Segment(new SegmentHeader(files.capacityAfter(0), segmentIds.getAsLong(), sequence, last + 1, 0, 0, last == 0 ? 0 : epoch));
+        return new Segment(
+                new SegmentHeader(
+                        files.capacityAfter(0),
+                        segmentIds.getAsLong(),
+                        sequence,
+                        last + 1,
+                        0,
+                        0,
+                        last == 0 ? 0 : epoch));
     }
 
     /** Resets the log to a single empty segment and returns the dropped segments. */
@@ -134,29 +169,43 @@ final class LogState {
     }
 
     List<SegmentBytes> segmentBytes() {
-        return segments.stream().map(segment -> new SegmentBytes(new Lsn(segment.header.firstWholeLsn()), segment.header.capacity())).toList();
+        return segments.stream()
+                .map(
+                        segment ->
+                                new SegmentBytes(
+                                        new Lsn(segment.header.firstWholeLsn()),
+                                        segment.header.capacity()))
+                .toList();
     }
 
     /**
-     * Returns the segment prefixes that contain a range of durable entries. The first prefix also includes any earlier entries of its segment.
+     * Returns the segment prefixes that contain a range of durable entries. The first prefix also
+     * includes any earlier entries of its segment.
      *
-     * @param from the first entry. If it is {@code upTo + 1}, the range is empty, but one prefix is still returned so that a log can continue from it.
+     * @param from the first entry. If it is {@code upTo + 1}, the range is empty, but one prefix is
+     *     still returned so that a log can continue from it.
      * @param last the segment in which the entry after {@code upTo} starts
      */
     List<SegmentPrefix> segmentPrefixes(long from, long upTo, Segment last, int lastOffset) {
-        // The segment of an existing entry has a file, but the segment of a future entry may not have one yet.
+        // The segment of an existing entry has a file, but the segment of a future entry may not
+        // have one yet.
         Segment first = segmentOf(Math.max(firstLsn(), Math.min(from, upTo)));
         var prefixes = new ArrayList<SegmentPrefix>();
         for (Segment segment : segments) {
             long sequence = segment.header.sequence();
             if (sequence < first.header.sequence() || sequence > last.header.sequence()) continue;
             int bytes = segment == last ? Math.min(lastOffset, segment.written()) : segment.end();
-            if (segment == first || bytes > SegmentHeader.BYTES) prefixes.add(new SegmentPrefix(segment.header.fileName(), bytes));
+            if (segment == first || bytes > SegmentHeader.BYTES) {
+                prefixes.add(new SegmentPrefix(segment.header.fileName(), bytes));
+            }
         }
         return prefixes;
     }
 
-    /** Returns the first whole entry of the first segment that starts after the given entry, or null if there is no such segment. */
+    /**
+     * Returns the first whole entry of the first segment that starts after the given entry, or null
+     * if there is no such segment.
+     */
     @Nullable Lsn firstLsnInLaterSegment(long lsn) {
         for (Segment segment : segments) {
             if (segment.header.firstLsn() > lsn) return new Lsn(segment.header.firstWholeLsn());
@@ -179,14 +228,23 @@ final class LogState {
 
     /** Removes all segments after the given one and returns them, newest first. */
     List<Segment> dropAfter(Segment segment) {
-        var later = segments.subList((int) (segment.header.sequence() - segments.getFirst().header.sequence() + 1), segments.size());
+        var later =
+                segments.subList(
+                        (int)
+                                (segment.header.sequence()
+                                        - segments.getFirst().header.sequence()
+                                        + 1),
+                        segments.size());
         List<Segment> dropped = List.copyOf(later).reversed();
         later.clear();
         dropped.forEach(Segment::drop);
         return dropped;
     }
 
-    /** Removes the frames from the given offset of the last segment on, where entry {@code lsn} starts. */
+    /**
+     * Removes the frames from the given offset of the last segment on, where entry {@code lsn}
+     * starts.
+     */
     void truncate(Segment segment, int offset, long lsn) {
         segment.truncate(offset);
         lastLsn = lsn - 1;
@@ -196,9 +254,13 @@ final class LogState {
         truncations.add(lsn);
     }
 
-    /** Removes and returns the oldest segment if all its entries are below {@code lsn}, and otherwise returns null. Call on the log thread. */
+    /**
+     * Removes and returns the oldest segment if all its entries are below {@code lsn}, and
+     * otherwise returns null. Call on the log thread.
+     */
     @Nullable Segment dropFirstBelow(long lsn) {
-        if (segments.size() < 2 || segments.get(1).file == null) return null; // Keep at least one file, or a restart would lose the LSN sequence.
+        // Keep at least one file, or a restart would lose the LSN sequence.
+        if (segments.size() < 2 || segments.get(1).file == null) return null;
         SegmentHeader next = segments.get(1).header;
         long last = next.firstIndex() == 0 ? next.firstLsn() - 1 : next.firstLsn();
         if (last >= lsn) return null;

@@ -2,6 +2,11 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.SyncQueue.Waiter;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -9,11 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The single thread that writes and fsyncs the log. It uses group commit: it takes all pending frames, writes them, fsyncs once, and notifies all waiters. Unless noted otherwise, the log's lock guards all fields, and other threads must hold it when they call methods. */
+/**
+ * The single thread that writes and fsyncs the log. It uses group commit: it takes all pending
+ * frames, writes them, fsyncs once, and notifies all waiters. Unless noted otherwise, the log's
+ * lock guards all fields, and other threads must hold it when they call methods.
+ */
 final class LogThread {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
@@ -28,7 +34,8 @@ final class LogThread {
     private final SyncQueue syncs = new SyncQueue();
     private final FileTasks tasks;
     private final GroupCommitWriter writer;
-    private final Thread thread = Thread.ofPlatform().daemon().name("lynse-log").unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("lynse-log").unstarted(this::run);
     private final List<DurabilityListener> listeners = new CopyOnWriteArrayList<>();
 
     private boolean bufferSpaceRequested;
@@ -39,7 +46,13 @@ final class LogThread {
     private volatile long ioStartNanos = IDLE; // From System.nanoTime. Readable without the lock.
     private @Nullable LogFailedException failure;
 
-    LogThread(LogSettings settings, SegmentFiles files, LogState state, ReentrantLock lock, Condition appendLockReleased, Condition space) {
+    LogThread(
+            LogSettings settings,
+            SegmentFiles files,
+            LogState state,
+            ReentrantLock lock,
+            Condition appendLockReleased,
+            Condition space) {
         this.settings = settings;
         this.state = state;
         this.lock = lock;
@@ -77,7 +90,9 @@ final class LogThread {
         work.signal();
     }
 
-    /** Records whether the append lock is held. No marker can be written in the middle of an entry. */
+    /**
+     * Records whether the append lock is held. No marker can be written in the middle of an entry.
+     */
     void appendLockHeld(boolean taken) {
         appendLockHeld = taken;
     }
@@ -91,7 +106,10 @@ final class LogThread {
         work.signal();
     }
 
-    /** Returns a future that completes when the entry is durable. A log failure is reported through the future, not thrown, because the entry is already appended and may be on disk. */
+    /**
+     * Returns a future that completes when the entry is durable. A log failure is reported through
+     * the future, not thrown, because the entry is already appended and may be on disk.
+     */
     CompletableFuture<Lsn> sync(long lsn) {
         if (failure != null) return CompletableFuture.failedFuture(failure.copyForCaller());
         checkRunning();
@@ -100,7 +118,8 @@ final class LogThread {
     }
 
     /**
-     * Handles the removal of the entries from {@code lsn} on, along with the frames that recorded the durable LSN.
+     * Handles the removal of the entries from {@code lsn} on, along with the frames that recorded
+     * the durable LSN.
      *
      * @param durableOnDiskMax the highest durable LSN that can still be recorded on disk
      * @return the waiters for the removed entries
@@ -120,7 +139,8 @@ final class LogThread {
     }
 
     /**
-     * Runs a trim on the log thread, even while writes are stalled on a full disk, and waits for it.
+     * Runs a trim on the log thread, even while writes are stalled on a full disk, and waits for
+     * it.
      *
      * @throws LogFailedException if the trim fails, which also fails the log
      */
@@ -141,7 +161,10 @@ final class LogThread {
         writer.stopWaitingForDiskSpace();
     }
 
-    /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. Needs no lock. */
+    /**
+     * Returns how long the current disk operation has been running, including any wait for free
+     * space, or zero if there is none. Needs no lock.
+     */
     Duration currentIoDuration() {
         long since = ioStartNanos;
         return since == IDLE ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - since);
@@ -195,14 +218,21 @@ final class LogThread {
         try {
             long idleNanos = settings.markerDelay().toNanos();
             while (true) {
-                if (!tasks.isEmpty() || !syncs.isEmpty() || syncRequested || bufferSpaceRequested || isBufferHalfFull()) return true;
+                if (!tasks.isEmpty()
+                        || !syncs.isEmpty()
+                        || syncRequested
+                        || bufferSpaceRequested
+                        || isBufferHalfFull()) {
+                    return true;
+                }
                 if (closing) return false;
                 if (state.durable() <= durableOnDisk) {
                     work.awaitUninterruptibly();
                 } else if (idleNanos > 0) {
                     idleNanos = work.awaitNanos(idleNanos);
                 } else if (appendLockHeld) {
-                    idleNanos = settings.markerDelay().toNanos() + 1; // A marker cannot be written inside an entry, so check again later.
+                    // A marker cannot be written inside an entry, so check again later.
+                    idleNanos = settings.markerDelay().toNanos() + 1;
                 } else {
                     state.putMarker();
                     syncRequested = true;
@@ -210,7 +240,8 @@ final class LogThread {
                 }
             }
         } catch (InterruptedException interruption) {
-            return true; // This thread is never interrupted deliberately, and an empty group is harmless.
+            // This thread is never interrupted deliberately, and an empty group is harmless.
+            return true;
         } finally {
             lock.unlock();
         }
@@ -220,7 +251,10 @@ final class LogThread {
         void run() throws IOException;
     }
 
-    /** Runs and times one disk operation. Each is timed separately, so that a slow but working disk does not appear stuck. */
+    /**
+     * Runs and times one disk operation. Each is timed separately, so that a slow but working disk
+     * does not appear stuck.
+     */
     private void timeIo(Step step) throws IOException {
         ioStartNanos = System.nanoTime();
         try {
@@ -230,7 +264,10 @@ final class LogThread {
         }
     }
 
-    /** Runs one group commit: runs the trims, writes the pending frames, fsyncs if requested, and then runs one queued file task. */
+    /**
+     * Runs one group commit: runs the trims, writes the pending frames, fsyncs if requested, and
+     * then runs one queued file task.
+     */
     private void commitGroup(boolean alwaysSync) throws IOException {
         timeIo(tasks::runTrims);
         List<PendingFrames.Run> runs;
@@ -244,7 +281,9 @@ final class LogThread {
             syncRequested = false;
             bufferSpaceRequested = false;
             runs = state.pending.take();
-            task = tasks.poll(); // Poll together with the frames, so that all frames the task depends on are written first.
+            // Poll together with the frames, so that all frames the task depends on are written
+            // first.
+            task = tasks.poll();
             target = state.lastLsn();
             recordedDurable = state.recordedDurable();
         } finally {
@@ -280,7 +319,10 @@ final class LogThread {
         for (DurabilityListener listener : listeners) listener.durable(lsn);
     }
 
-    /** Makes all entries durable and records that in a marker. Call on the log thread while no entry is in progress. */
+    /**
+     * Makes all entries durable and records that in a marker. Call on the log thread while no entry
+     * is in progress.
+     */
     void flushWithMarker() throws IOException {
         commitGroup(true);
         lock.lock();

@@ -2,7 +2,10 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
 
-/** Thrown when a requested entry has been trimmed from the log. A follower that needs it must be rebuilt from a snapshot. */
+/**
+ * Thrown when a requested entry has been trimmed from the log. A follower that needs it must be
+ * rebuilt from a snapshot.
+ */
 public final class LogTrimmedException extends RuntimeException {
 
     private final Lsn first;

@@ -1,14 +1,19 @@
 package io.lynse.storage.log;
 
 import io.lynse.storage.log.SyncQueue.Waiter;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
-/** Truncates, resets and trims the log files. Runs on the log thread. Truncation and reset also require that all frames are written and that the caller holds the append lock. */
+/**
+ * Truncates, resets and trims the log files. Runs on the log thread. Truncation and reset also
+ * require that all frames are written and that the caller holds the append lock.
+ */
 final class LogTruncator {
 
     private final ReadableLog log;
@@ -18,7 +23,13 @@ final class LogTruncator {
     private final LogThread thread;
     private final ReentrantLock lock;
 
-    LogTruncator(ReadableLog log, LogDisk disk, SegmentFiles files, LogState state, LogThread thread, ReentrantLock lock) {
+    LogTruncator(
+            ReadableLog log,
+            LogDisk disk,
+            SegmentFiles files,
+            LogState state,
+            LogThread thread,
+            ReentrantLock lock) {
         this.log = log;
         this.disk = disk;
         this.files = files;
@@ -55,8 +66,10 @@ final class LogTruncator {
 
     /** Discards the whole log, which then continues after entry {@code last}. */
     void resetAfter(long last, long epoch) throws IOException {
-        long sequence = state.active().header.sequence() + 1; // Only this thread and the holder of the append lock change the active segment.
-        // Until the intent is durable, recovery drops this segment, because it does not continue its predecessor.
+        // Only this thread and the holder of the append lock change the active segment.
+        long sequence = state.active().header.sequence() + 1;
+        // Until the intent is durable, recovery drops this segment, because it does not continue
+        // its predecessor.
         Segment fresh = state.firstSegment(sequence, last, epoch);
         files.create(fresh);
         new TruncationIntent(sequence, sequence, SegmentHeader.BYTES, last + 1).write(disk);
@@ -77,14 +90,17 @@ final class LogTruncator {
     /**
      * Deletes the oldest segments as long as all their entries are durable and not retained.
      *
-     * @param firstRetained supplies the first retained entry. It is called under the lock for each segment, because pins can be added concurrently.
+     * @param firstRetained supplies the first retained entry. It is called under the lock for each
+     *     segment, because pins can be added concurrently.
      */
     void trim(LongSupplier firstRetained) throws IOException {
         while (true) {
             @Nullable Segment dropped;
             lock.lock();
             try {
-                dropped = state.dropFirstBelow(Math.min(firstRetained.getAsLong(), state.durable() + 1));
+                dropped =
+                        state.dropFirstBelow(
+                                Math.min(firstRetained.getAsLong(), state.durable() + 1));
             } finally {
                 lock.unlock();
             }
@@ -95,7 +111,9 @@ final class LogTruncator {
 
     private static void failWaiters(List<Waiter> cancelledWaiters) {
         for (Waiter waiter : cancelledWaiters) {
-            waiter.future().completeExceptionally(new IllegalStateException("entry " + waiter.lsn() + " was truncated"));
+            waiter.future()
+                    .completeExceptionally(
+                            new IllegalStateException("entry " + waiter.lsn() + " was truncated"));
         }
     }
 }

@@ -7,7 +7,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The encoded frames that have not been written yet, in order. Appenders add frames at the end. The log thread takes them all and writes each run with one call. Until then, readers are served from here. Guarded by the log's lock, except for the contents of taken runs. */
+/**
+ * The encoded frames that have not been written yet, in order. Appenders add frames at the end. The
+ * log thread takes them all and writes each run with one call. Until then, readers are served from
+ * here. Guarded by the log's lock, except for the contents of taken runs.
+ */
 final class PendingFrames {
 
     /** Consecutive frames of one segment. */
@@ -39,7 +43,10 @@ final class PendingFrames {
     private List<Run> taken = List.of();
     private int bytes;
 
-    /** Pools enough buffers for the pending limit. Direct buffers should not be left to the garbage collector, which does not see their size. */
+    /**
+     * Pools enough buffers for the pending limit. Direct buffers should not be left to the garbage
+     * collector, which does not see their size.
+     */
     PendingFrames(LogSettings settings) {
         runBytes = Frame.sizeFor(settings.frameBytesMax());
         freeMax = settings.pendingBytesMax() / runBytes + 1;
@@ -55,16 +62,32 @@ final class PendingFrames {
     }
 
     /** Appends a frame to the segment. Copies the payload without changing its position. */
-    void add(Segment segment, Frame.EntryHeader entry, int index, boolean last, long durable, ByteBuffer payload) {
+    void add(
+            Segment segment,
+            Frame.EntryHeader entry,
+            int index,
+            boolean last,
+            long durable,
+            ByteBuffer payload) {
         int payloadBytes = payload.remaining();
         int frameBytes = Frame.sizeFor(payloadBytes);
         Run run = runFor(segment, frameBytes);
         ByteBuffer out = run.bytes;
         int start = out.position();
         out.put(start + Frame.HEADER_BYTES, payload, payload.position(), payloadBytes);
-        var frame = new Frame(entry, index, last, durable, payloadBytes, Frame.crc(out, start + Frame.HEADER_BYTES, payloadBytes));
+        var frame =
+                new Frame(
+                        entry,
+                        index,
+                        last,
+                        durable,
+                        payloadBytes,
+                        Frame.crc(out, start + Frame.HEADER_BYTES, payloadBytes));
         frame.write(out, start, segment.header.id());
-        for (int pad = start + Frame.HEADER_BYTES + payloadBytes; pad < start + frameBytes; pad++) out.put(pad, (byte) 0); // Clear the padding, because buffers are reused.
+        // Clear the padding, because buffers are reused.
+        for (int pad = start + Frame.HEADER_BYTES + payloadBytes; pad < start + frameBytes; pad++) {
+            out.put(pad, (byte) 0);
+        }
         out.position(start + frameBytes);
         segment.add(frame);
         bytes += frameBytes;
@@ -81,7 +104,10 @@ final class PendingFrames {
         return run;
     }
 
-    /** Hands all queued runs to the log thread, which must call {@link #markWritten} before it takes more. */
+    /**
+     * Hands all queued runs to the log thread, which must call {@link #markWritten} before it takes
+     * more.
+     */
     List<Run> take() {
         taken = waiting;
         waiting = new ArrayList<>();
@@ -98,16 +124,27 @@ final class PendingFrames {
         taken = List.of();
     }
 
-    /** Copies pending bytes starting at {@code offset} into the buffer, until the buffer is full or the run ends. */
+    /**
+     * Copies pending bytes starting at {@code offset} into the buffer, until the buffer is full or
+     * the run ends.
+     */
     void copy(Segment segment, int offset, ByteBuffer into) {
         for (List<Run> runs : List.of(taken, waiting)) {
             for (Run run : runs) {
                 if (run.segment != segment || offset < run.offset || offset >= run.end()) continue;
                 int length = Math.min(into.remaining(), run.end() - offset);
-                into.put(run.content().position(offset - run.offset).limit(offset - run.offset + length));
+                into.put(
+                        run.content()
+                                .position(offset - run.offset)
+                                .limit(offset - run.offset + length));
                 return;
             }
         }
-        throw new IllegalStateException("bytes at " + offset + " of " + segment.header.fileName() + " are neither in memory nor on disk");
+        throw new IllegalStateException(
+                "bytes at "
+                        + offset
+                        + " of "
+                        + segment.header.fileName()
+                        + " are neither in memory nor on disk");
     }
 }

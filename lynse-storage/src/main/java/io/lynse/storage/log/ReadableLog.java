@@ -1,13 +1,18 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
-/** The view of the log for {@link LogReader}s during concurrent appends, truncations and trims. It locates frames and serves those that are not written yet. */
+/**
+ * The view of the log for {@link LogReader}s during concurrent appends, truncations and trims. It
+ * locates frames and serves those that are not written yet.
+ */
 final class ReadableLog {
 
     private final LogDisk disk;
@@ -44,12 +49,19 @@ final class ReadableLog {
         }
     }
 
-    /** @throws LogTrimmedException if the entry has been trimmed */
+    /**
+     * @throws LogTrimmedException if the entry has been trimmed
+     */
     Position locate(long lsn) {
         lock.lock();
         try {
-            if (lsn > state.lastLsn() + 1) throw new IllegalStateException("entry " + lsn + " is not in the log, which ends at " + state.lastLsn());
-            if (lsn < state.firstLsn()) throw new LogTrimmedException(new Lsn(lsn), new Lsn(state.firstLsn()));
+            if (lsn > state.lastLsn() + 1) {
+                throw new IllegalStateException(
+                        "entry " + lsn + " is not in the log, which ends at " + state.lastLsn());
+            }
+            if (lsn < state.firstLsn()) {
+                throw new LogTrimmedException(new Lsn(lsn), new Lsn(state.firstLsn()));
+            }
             Segment segment = state.segmentOf(lsn);
             return new Position(segment, segment.offsetBefore(lsn), state.generation());
         } finally {
@@ -60,7 +72,11 @@ final class ReadableLog {
     Extent extent(Segment segment) {
         lock.lock();
         try {
-            return new Extent(segment.end(), segment.dropped() ? null : state.after(segment), segment.dropped(), state.generation());
+            return new Extent(
+                    segment.end(),
+                    segment.dropped() ? null : state.after(segment),
+                    segment.dropped(),
+                    state.generation());
         } finally {
             lock.unlock();
         }
@@ -76,12 +92,18 @@ final class ReadableLog {
         }
     }
 
-    /** Copies unwritten bytes starting at {@code offset} into the buffer and returns 0. If that offset is already written, copies nothing and returns the number of bytes that the file has from there on. */
+    /**
+     * Copies unwritten bytes starting at {@code offset} into the buffer and returns 0. If that
+     * offset is already written, copies nothing and returns the number of bytes that the file has
+     * from there on.
+     */
     int copyPending(Segment segment, int offset, ByteBuffer into) {
         lock.lock();
         try {
             int bytesInFile = segment.written() - offset;
-            if (bytesInFile <= 0 && offset < segment.end()) state.pending.copy(segment, offset, into);
+            if (bytesInFile <= 0 && offset < segment.end()) {
+                state.pending.copy(segment, offset, into);
+            }
             return Math.max(0, bytesInFile);
         } finally {
             lock.unlock();

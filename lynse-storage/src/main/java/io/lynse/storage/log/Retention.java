@@ -3,6 +3,10 @@ package io.lynse.storage.log;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.storage.log.RetainedRange.Hold;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Tracks the claims on the log and trims it according to {@link RetentionPolicy}. This state is not persistent. Followers are registered again at startup, before the first checkpoint trims the log. Thread-safe. */
+/**
+ * Tracks the claims on the log and trims it according to {@link RetentionPolicy}. This state is not
+ * persistent. Followers are registered again at startup, before the first checkpoint trims the log.
+ * Thread-safe.
+ */
 public final class Retention {
 
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -22,7 +28,8 @@ public final class Retention {
     private final LogThread thread;
     private final LogTruncator truncator;
     private final ReentrantLock lock;
-    private final Map<NodeId, Lsn> followers = new HashMap<>(); // The last entry that each follower has acknowledged.
+    // The last entry that each follower has acknowledged.
+    private final Map<NodeId, Lsn> followers = new HashMap<>();
     private final Set<NodeId> laggingFollowers = new HashSet<>();
     private final Set<LogPin> pins = new HashSet<>();
     private Lsn needed = Lsn.NONE.next(); // The first entry that recovery needs.
@@ -36,7 +43,10 @@ public final class Retention {
         this.lock = lock;
     }
 
-    /** Starts retaining the log for a follower. Until its first acknowledgement, the whole current log is retained. Does nothing if the follower is already registered. */
+    /**
+     * Starts retaining the log for a follower. Until its first acknowledgement, the whole current
+     * log is retained. Does nothing if the follower is already registered.
+     */
     public void register(NodeId member) {
         lock.lock();
         try {
@@ -54,7 +64,8 @@ public final class Retention {
     public void acknowledge(NodeId member, Lsn upTo) {
         lock.lock();
         try {
-            followers.computeIfPresent(member, (same, before) -> upTo); // A late acknowledgement must not re-register a removed follower.
+            // A late acknowledgement must not re-register a removed follower.
+            followers.computeIfPresent(member, (same, before) -> upTo);
         } finally {
             lock.unlock();
         }
@@ -76,13 +87,16 @@ public final class Retention {
      *
      * @param owner a human-readable name of the pin's holder
      * @param reason a human-readable purpose
-     * @param onExpiry releases whatever depends on the pin and closes it. The trimming thread runs it before deleting any entry.
+     * @param onExpiry releases whatever depends on the pin and closes it. The trimming thread runs
+     *     it before deleting any entry.
      * @throws LogTrimmedException if the entry has already been trimmed
      */
     public LogPin pin(Lsn from, String owner, String reason, Runnable onExpiry) {
         lock.lock();
         try {
-            if (from.value() < state.firstLsn()) throw new LogTrimmedException(from, new Lsn(state.firstLsn()));
+            if (from.value() < state.firstLsn()) {
+                throw new LogTrimmedException(from, new Lsn(state.firstLsn()));
+            }
             var pin = new LogPin(this, from, owner, reason, onExpiry, System.nanoTime());
             pins.add(pin);
             return pin;
@@ -102,7 +116,9 @@ public final class Retention {
     }
 
     /**
-     * Handles a corrupt entry. If recovery needs none of the segments that contain it, only followers could use it, and they can be rebuilt from a snapshot. The usable log then starts after those segments, and the next trim deletes them.
+     * Handles a corrupt entry. If recovery needs none of the segments that contain it, only
+     * followers could use it, and they can be rebuilt from a snapshot. The usable log then starts
+     * after those segments, and the next trim deletes them.
      *
      * @return false if recovery needs the entry or another one in the same segments
      */
@@ -138,10 +154,12 @@ public final class Retention {
     }
 
     /**
-     * Deletes the segments that no claim needs. Only whole segments are deleted, so some unneeded entries may remain. Blocks on disk I/O, but works on a full disk.
+     * Deletes the segments that no claim needs. Only whole segments are deleted, so some unneeded
+     * entries may remain. Blocks on disk I/O, but works on a full disk.
      *
      * @param checkpoint the first entry that the last checkpoint does not cover
-     * @throws RuntimeException if an expired pin cannot be released. Nothing is deleted in that case.
+     * @throws RuntimeException if an expired pin cannot be released. Nothing is deleted in that
+     *     case.
      */
     public void trimTo(Lsn checkpoint, RetentionLimits newLimits) {
         RetainedRange retained;
@@ -153,7 +171,18 @@ public final class Retention {
             limits = newLimits;
             long now = System.nanoTime();
             retained = decide(now);
-            expired = pins.stream().filter(pin -> retained.expired().stream().anyMatch(hold -> hold.claim().equals(pin.claim(now)))).toList();
+            expired =
+                    pins.stream()
+                            .filter(
+                                    pin ->
+                                            retained.expired().stream()
+                                                    .anyMatch(
+                                                            hold ->
+                                                                    hold.claim()
+                                                                            .equals(
+                                                                                    pin.claim(
+                                                                                            now))))
+                            .toList();
             logLaggingFollowers(retained);
         } finally {
             lock.unlock();
@@ -179,7 +208,10 @@ public final class Retention {
         all.forEach(this::expire);
     }
 
-    /** Returns the retained range and its claims, based on the checkpoint and limits of the last trim. */
+    /**
+     * Returns the retained range and its claims, based on the checkpoint and limits of the last
+     * trim.
+     */
     public RetainedRange retained() {
         lock.lock();
         try {
@@ -191,30 +223,49 @@ public final class Retention {
 
     private RetainedRange decide(long now) {
         var claims = new ArrayList<RetentionClaim>();
-        followers.forEach((member, acknowledged) -> {
-            if (acknowledged.next().compareTo(usable) >= 0) claims.add(new RetentionClaim.Follower(member, acknowledged.next()));
-        });
+        followers.forEach(
+                (member, acknowledged) -> {
+                    if (acknowledged.next().compareTo(usable) >= 0) {
+                        claims.add(new RetentionClaim.Follower(member, acknowledged.next()));
+                    }
+                });
         for (LogPin pin : pins) claims.add(pin.claim(now));
-        return RetentionPolicy.decide(new RetentionClaim.Checkpoint(needed), claims, state.segmentBytes(), limits);
+        return RetentionPolicy.decide(
+                new RetentionClaim.Checkpoint(needed), claims, state.segmentBytes(), limits);
     }
 
-    /** Returns the first entry to retain. Pins that were added after the decision, or could not be released, still apply. Requires the lock. */
+    /**
+     * Returns the first entry to retain. Pins that were added after the decision, or could not be
+     * released, still apply. Requires the lock.
+     */
     private long firstRetained(RetainedRange retained) {
-        return pins.stream().mapToLong(pin -> pin.from().value()).reduce(retained.from().value(), Math::min);
+        return pins.stream()
+                .mapToLong(pin -> pin.from().value())
+                .reduce(retained.from().value(), Math::min);
     }
 
     private void expire(LogPin pin) {
-        LOG.atWarn().addKeyValue("owner", pin.owner()).addKeyValue("reason", pin.reason()).addKeyValue("from", pin.from()).log("log retention pin expired");
+        LOG.atWarn()
+                .addKeyValue("owner", pin.owner())
+                .addKeyValue("reason", pin.reason())
+                .addKeyValue("from", pin.from())
+                .log("log retention pin expired");
         pin.expire();
     }
 
     private void logLaggingFollowers(RetainedRange retained) {
         var lagging = new HashSet<NodeId>();
         for (Hold hold : retained.expired()) {
-            if (!(hold.claim() instanceof RetentionClaim.Follower(NodeId member, Lsn from))) continue;
+            if (!(hold.claim() instanceof RetentionClaim.Follower(NodeId member, Lsn from))) {
+                continue;
+            }
             lagging.add(member);
             if (laggingFollowers.add(member)) {
-                LOG.atWarn().addKeyValue("member", member).addKeyValue("from", from).addKeyValue("bytes", hold.bytes()).log("follower is too far behind; no longer retaining the log for it");
+                LOG.atWarn()
+                        .addKeyValue("member", member)
+                        .addKeyValue("from", from)
+                        .addKeyValue("bytes", hold.bytes())
+                        .log("follower is too far behind; no longer retaining the log for it");
             }
         }
         laggingFollowers.retainAll(lagging);

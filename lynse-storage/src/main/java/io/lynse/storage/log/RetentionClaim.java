@@ -2,6 +2,7 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+
 import java.time.Duration;
 
 /** A reason to retain the log from a given entry on. */

@@ -5,16 +5,25 @@ import java.time.Duration;
 /**
  * Limits on log retention for followers and pins. Defaults are defined only here.
  *
- * @param followerBytesMax the maximum lag, in bytes of whole segments, for which the log is retained. A follower that is further behind is rebuilt from a snapshot. With 0, nothing is retained for followers.
- * @param pinAgeMax the age at which a pin expires, so that a leaked pin cannot fill the disk. A copy of a live data directory must finish within this time.
+ * @param followerBytesMax the maximum lag, in bytes of whole segments, for which the log is
+ *     retained. A follower that is further behind is rebuilt from a snapshot. With 0, nothing is
+ *     retained for followers.
+ * @param pinAgeMax the age at which a pin expires, so that a leaked pin cannot fill the disk. A
+ *     copy of a live data directory must finish within this time.
  */
 public record RetentionLimits(long followerBytesMax, Duration pinAgeMax) {
 
-    public static final RetentionLimits DEFAULT = new RetentionLimits(4L << 30, Duration.ofHours(24));
+    public static final RetentionLimits DEFAULT =
+            new RetentionLimits(4L << 30, Duration.ofHours(24));
 
     public RetentionLimits {
-        if (followerBytesMax < 0) throw new IllegalArgumentException("followerBytesMax must not be negative: " + followerBytesMax);
-        if (!pinAgeMax.isPositive()) throw new IllegalArgumentException("pinAgeMax must be positive: " + pinAgeMax);
+        if (followerBytesMax < 0) {
+            throw new IllegalArgumentException(
+                    "followerBytesMax must not be negative: " + followerBytesMax);
+        }
+        if (!pinAgeMax.isPositive()) {
+            throw new IllegalArgumentException("pinAgeMax must be positive: " + pinAgeMax);
+        }
     }
 
     /** Returns the limits to use while disk space is low. */

@@ -2,16 +2,21 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.log.RetainedRange.Hold;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
 /**
  * A pure function that decides which entries the log retains.
+ *
  * <ul>
- * <li>Entries after the checkpoint are always retained, because a restart would otherwise lose acknowledged writes.
- * <li>Entries that a follower needs are retained if the log still has all of them and they take at most {@link RetentionLimits#followerBytesMax}. Beyond that, a snapshot is cheaper than the log, and one dead follower must not fill the disks of the other members.
- * <li>Pinned entries are retained until the pin reaches {@link RetentionLimits#pinAgeMax}.
+ *   <li>Entries after the checkpoint are always retained, because a restart would otherwise lose
+ *       acknowledged writes.
+ *   <li>Entries that a follower needs are retained if the log still has all of them and they take
+ *       at most {@link RetentionLimits#followerBytesMax}. Beyond that, a snapshot is cheaper than
+ *       the log, and one dead follower must not fill the disks of the other members.
+ *   <li>Pinned entries are retained until the pin reaches {@link RetentionLimits#pinAgeMax}.
  * </ul>
  */
 final class RetentionPolicy {
@@ -31,16 +36,25 @@ final class RetentionPolicy {
      * @param others the other claims, in any order
      * @param log the segments, oldest first. There must be at least one.
      */
-    static RetainedRange decide(RetentionClaim.Checkpoint needed, List<RetentionClaim> others, List<SegmentBytes> log, RetentionLimits limits) {
+    static RetainedRange decide(
+            RetentionClaim.Checkpoint needed,
+            List<RetentionClaim> others,
+            List<SegmentBytes> log,
+            RetentionLimits limits) {
         var holds = new ArrayList<Hold>();
         var expired = new ArrayList<Hold>();
         holds.add(new Hold(needed, bytesFrom(needed.from(), log)));
         for (RetentionClaim claim : others) {
             var hold = new Hold(claim, bytesFrom(claim.from(), log));
-            boolean coveredByCheckpoint = claim.from().compareTo(needed.from()) >= 0; // Retained for the checkpoint anyway.
-            (coveredByCheckpoint || isHonored(hold, log.getFirst().first(), limits) ? holds : expired).add(hold);
+            // Retained for the checkpoint anyway.
+            boolean coveredByCheckpoint = claim.from().compareTo(needed.from()) >= 0;
+            (coveredByCheckpoint || isHonored(hold, log.getFirst().first(), limits)
+                            ? holds
+                            : expired)
+                    .add(hold);
         }
-        holds.sort(Comparator.comparing(hold -> hold.claim().from())); // The sort is stable, so the checkpoint's claim comes first in a tie.
+        // The sort is stable, so the checkpoint's claim comes first in a tie.
+        holds.sort(Comparator.comparing(hold -> hold.claim().from()));
         long bytes = log.stream().mapToLong(SegmentBytes::bytes).sum();
         return new RetainedRange(bytes, holds.getFirst().claim().from(), holds, expired);
     }
@@ -48,8 +62,11 @@ final class RetentionPolicy {
     private static boolean isHonored(Hold hold, Lsn first, RetentionLimits limits) {
         return switch (hold.claim()) {
             case RetentionClaim.Checkpoint _ -> true;
-            // A follower whose next entry is already trimmed needs a snapshot, so older entries are useless to it.
-            case RetentionClaim.Follower follower -> follower.from().compareTo(first) >= 0 && hold.bytes() <= limits.followerBytesMax();
+            // A follower whose next entry is already trimmed needs a snapshot, so older entries are
+            // useless to it.
+            case RetentionClaim.Follower follower ->
+                    follower.from().compareTo(first) >= 0
+                            && hold.bytes() <= limits.followerBytesMax();
             case RetentionClaim.Pin pin -> pin.age().compareTo(limits.pinAgeMax()) <= 0;
         };
     }

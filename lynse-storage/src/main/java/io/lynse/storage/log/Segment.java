@@ -1,20 +1,29 @@
 package io.lynse.storage.log;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One segment file and its in-memory state. Guarded by the log's lock, except for {@link #file}, which only the log thread uses. A sparse index locates entries. It stores the offset of one entry about every {@value #INDEX_STEP} bytes. */
+import java.util.Arrays;
+
+/**
+ * One segment file and its in-memory state. Guarded by the log's lock, except for {@link #file},
+ * which only the log thread uses. A sparse index locates entries. It stores the offset of one entry
+ * about every {@value #INDEX_STEP} bytes.
+ */
 final class Segment {
 
     private static final int INDEX_STEP = 64 << 10;
 
     final SegmentHeader header;
+
     /** The log thread's file handle, or null until the file has been created. */
     LogDisk.@Nullable File file;
+
     /** The offset after the last frame. */
     private int end = SegmentHeader.BYTES;
+
     /** The offset up to which frames have been written. Later frames are still in memory. */
     private int written = SegmentHeader.BYTES;
+
     /** Whether the file has been deleted or recycled for another segment. */
     private boolean dropped;
 

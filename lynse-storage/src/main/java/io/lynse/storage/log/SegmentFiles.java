@@ -1,15 +1,20 @@
 package io.lynse.storage.log;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, recycles and deletes segment files. A file is zero-filled and fsynced before use, so that later fsyncs need not write its length or block map, which makes them 2 to 4 times faster. The next file is preallocated in the background. A trimmed segment is recycled without zeroing, because its old frames carry a different segment id.
+ * Creates, recycles and deletes segment files. A file is zero-filled and fsynced before use, so
+ * that later fsyncs need not write its length or block map, which makes them 2 to 4 times faster.
+ * The next file is preallocated in the background. A trimmed segment is recycled without zeroing,
+ * because its old frames carry a different segment id.
  *
- * <p>A segment is named like {@code 0000000001.wal}, and the preallocated file is {@code spare}. A {@code *.tmp} file is being zero-filled or was left by a crash.
+ * <p>A segment is named like {@code 0000000001.wal}, and the preallocated file is {@code spare}. A
+ * {@code *.tmp} file is being zero-filled or was left by a crash.
  */
 final class SegmentFiles {
 
@@ -25,7 +30,11 @@ final class SegmentFiles {
     private boolean filling; // Whether a background preallocation is running.
     private boolean closed;
 
-    private enum Spare { NONE, FILLING, READY }
+    private enum Spare {
+        NONE,
+        FILLING,
+        READY
+    }
 
     private Spare spare = Spare.NONE; // Guarded by this.
 
@@ -39,7 +48,10 @@ final class SegmentFiles {
         return "%010d%s".formatted(sequence, SUFFIX);
     }
 
-    /** Deletes incomplete files left by a crash, and returns the sequence numbers of the segments in ascending order. */
+    /**
+     * Deletes incomplete files left by a crash, and returns the sequence numbers of the segments in
+     * ascending order.
+     */
     List<Long> recover() throws IOException {
         List<String> names = disk.list();
         for (String name : names) {
@@ -50,8 +62,11 @@ final class SegmentFiles {
             try (LogDisk.File file = disk.open(SPARE)) {
                 bytes = file.size();
             }
-            if (bytes == capacityMax) spare = Spare.READY;
-            else disk.delete(SPARE);
+            if (bytes == capacityMax) {
+                spare = Spare.READY;
+            } else {
+                disk.delete(SPARE);
+            }
         }
         return names.stream()
                 .filter(name -> name.matches("\\d{10,18}\\.wal"))
@@ -60,7 +75,10 @@ final class SegmentFiles {
                 .toList();
     }
 
-    /** Returns the size of the segment after one of {@code previous} bytes, or of the first segment if that is 0. Segments start small, so that a small node uses little disk space. */
+    /**
+     * Returns the size of the segment after one of {@code previous} bytes, or of the first segment
+     * if that is 0. Segments start small, so that a small node uses little disk space.
+     */
     int capacityAfter(int previous) {
         return (int) Math.min(capacityMax, previous == 0 ? FIRST_CAPACITY : 4L * previous);
     }
@@ -91,9 +109,13 @@ final class SegmentFiles {
         synchronized (this) {
             keep = spare == Spare.NONE && segment.header.capacity() == capacityMax;
         }
-        if (keep) disk.rename(segment.header.fileName(), SPARE);
-        else disk.delete(segment.header.fileName());
-        disk.syncDirectory(); // Sync each deletion, because a crash could leave a gap if they were reordered.
+        if (keep) {
+            disk.rename(segment.header.fileName(), SPARE);
+        } else {
+            disk.delete(segment.header.fileName());
+        }
+        // Sync each deletion, because a crash could leave a gap if they were reordered.
+        disk.syncDirectory();
         if (keep) setSpare(Spare.READY);
     }
 
@@ -118,7 +140,8 @@ final class SegmentFiles {
             disk.rename(FILLING, SPARE);
             result = Spare.READY;
         } catch (IOException ignored) {
-            // Preallocation is optional. If the disk is full or broken, the log thread reports that when it needs the file.
+            // Preallocation is optional. If the disk is full or broken, the log thread reports that
+            // when it needs the file.
         } finally {
             finishPreallocation(result);
         }
@@ -134,7 +157,10 @@ final class SegmentFiles {
         notifyAll();
     }
 
-    /** Stops preallocating and waits for a running preallocation, because another process may own the directory after close. */
+    /**
+     * Stops preallocating and waits for a running preallocation, because another process may own
+     * the directory after close.
+     */
     synchronized void close() {
         closed = true;
         boolean interrupted = false;

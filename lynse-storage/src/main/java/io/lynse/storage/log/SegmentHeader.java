@@ -1,13 +1,17 @@
 package io.lynse.storage.log;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The first 128 bytes of a segment file. The header is written and fsynced before the file gets its final name, and never changes. The file already has its final length at that point, so a shorter file was truncated externally.
+ * The first 128 bytes of a segment file. The header is written and fsynced before the file gets its
+ * final name, and never changes. The file already has its final length at that point, so a shorter
+ * file was truncated externally.
+ *
  * <pre>
  *  byte size
  *     0    8  "LYNSEWAL"
@@ -25,13 +29,21 @@ import org.jspecify.annotations.Nullable;
  *   128       frames, see {@link Frame}
  * </pre>
  */
-record SegmentHeader(int capacity, long id, long sequence, long firstLsn, int firstIndex, long durable, long epochBefore) {
+record SegmentHeader(
+        int capacity,
+        long id,
+        long sequence,
+        long firstLsn,
+        int firstIndex,
+        long durable,
+        long epochBefore) {
 
     static final int BYTES = 128;
 
-    private static final long MAGIC = ByteBuffer.wrap("LYNSEWAL".getBytes(StandardCharsets.US_ASCII))
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .getLong();
+    private static final long MAGIC =
+            ByteBuffer.wrap("LYNSEWAL".getBytes(StandardCharsets.US_ASCII))
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .getLong();
     private static final int FORMAT = 1;
 
     ByteBuffer encode() {
@@ -48,10 +60,24 @@ record SegmentHeader(int capacity, long id, long sequence, long firstLsn, int fi
         return bytes.hasRemaining() ? null : decode(bytes);
     }
 
-    /** Decodes a header of {@link #BYTES} bytes. Returns null if the magic number, format version or CRC does not match. */
+    /**
+     * Decodes a header of {@link #BYTES} bytes. Returns null if the magic number, format version or
+     * CRC does not match.
+     */
     static @Nullable SegmentHeader decode(ByteBuffer in) {
-        if (in.getLong(0) != MAGIC || in.getInt(8) != FORMAT || in.getInt(BYTES - 4) != Frame.crc(in, 0, BYTES - 4)) return null;
-        return new SegmentHeader(in.getInt(12), in.getLong(16), in.getLong(24), in.getLong(32), in.getInt(40), in.getLong(48), in.getLong(56));
+        if (in.getLong(0) != MAGIC
+                || in.getInt(8) != FORMAT
+                || in.getInt(BYTES - 4) != Frame.crc(in, 0, BYTES - 4)) {
+            return null;
+        }
+        return new SegmentHeader(
+                in.getInt(12),
+                in.getLong(16),
+                in.getLong(24),
+                in.getLong(32),
+                in.getInt(40),
+                in.getLong(48),
+                in.getLong(56));
     }
 
     String fileName() {

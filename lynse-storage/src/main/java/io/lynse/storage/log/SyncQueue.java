@@ -1,18 +1,23 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/** The callers that wait for entries to become durable, ordered by LSN. Guarded by the log's lock. Futures are completed outside the lock. */
+/**
+ * The callers that wait for entries to become durable, ordered by LSN. Guarded by the log's lock.
+ * Futures are completed outside the lock.
+ */
 final class SyncQueue {
 
     record Waiter(long lsn, CompletableFuture<Lsn> future) {}
 
-    private final PriorityQueue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::lsn));
+    private final PriorityQueue<Waiter> waiters =
+            new PriorityQueue<>(Comparator.comparingLong(Waiter::lsn));
 
     CompletableFuture<Lsn> add(long lsn) {
         var waiter = new Waiter(lsn, new CompletableFuture<>());

@@ -1,6 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -8,9 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A durable record of the intent to truncate the log's tail or discard the whole log. Later frames may mark the removed entries as durable, so a crash during truncation would look like corruption without this file. It is deleted when the truncation completes.
+ * A durable record of the intent to truncate the log's tail or discard the whole log. Later frames
+ * may mark the removed entries as durable, so a crash during truncation would look like corruption
+ * without this file. It is deleted when the truncation completes.
  *
- * <p>The file {@code cut} has 40 bytes, little-endian: the sequence numbers of the first (8) and last (8) retained segments, the truncation offset in the last one (8), the next LSN (8), zero (4), and the CRC32C of bytes 0 to 35 (4).
+ * <p>The file {@code cut} has 40 bytes, little-endian: the sequence numbers of the first (8) and
+ * last (8) retained segments, the truncation offset in the last one (8), the next LSN (8), zero
+ * (4), and the CRC32C of bytes 0 to 35 (4).
  */
 record TruncationIntent(long first, long last, int offset, long lsn) {
 
@@ -20,7 +25,12 @@ record TruncationIntent(long first, long last, int offset, long lsn) {
 
     void write(LogDisk disk) throws IOException {
         ByteBuffer out = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        out.putLong(first).putLong(last).putLong(offset).putLong(lsn).putInt(0).putInt(Frame.crc(out, 0, BYTES - 4));
+        out.putLong(first)
+                .putLong(last)
+                .putLong(offset)
+                .putLong(lsn)
+                .putInt(0)
+                .putInt(Frame.crc(out, 0, BYTES - 4));
         try (LogDisk.File file = disk.create(TEMPORARY)) {
             file.write(out.flip(), 0);
             file.sync();
@@ -49,7 +59,11 @@ record TruncationIntent(long first, long last, int offset, long lsn) {
         if (!disk.list().contains(NAME)) return sequences;
         TruncationIntent intent = read(disk);
         if (!sequences.contains(intent.last)) {
-            throw new LogCorruptedException(disk.path(SegmentFiles.name(intent.last)), 0, new Lsn(intent.lsn), "the segment file is missing");
+            throw new LogCorruptedException(
+                    disk.path(SegmentFiles.name(intent.last)),
+                    0,
+                    new Lsn(intent.lsn),
+                    "the segment file is missing");
         }
         var remaining = new ArrayList<>(sequences);
         while (remaining.getLast() > intent.last) delete(disk, remaining.removeLast());
@@ -68,9 +82,11 @@ record TruncationIntent(long first, long last, int offset, long lsn) {
             file.read(in, 0);
         }
         if (in.hasRemaining() || in.getInt(BYTES - 4) != Frame.crc(in, 0, BYTES - 4)) {
-            throw new LogCorruptedException(disk.path(NAME), 0, Lsn.NONE, "the truncation intent file is corrupt");
+            throw new LogCorruptedException(
+                    disk.path(NAME), 0, Lsn.NONE, "the truncation intent file is corrupt");
         }
-        return new TruncationIntent(in.getLong(0), in.getLong(8), (int) in.getLong(16), in.getLong(24));
+        return new TruncationIntent(
+                in.getLong(0), in.getLong(8), (int) in.getLong(16), in.getLong(24));
     }
 
     private static void delete(LogDisk disk, long sequence) throws IOException {

@@ -2,6 +2,7 @@ package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,18 +20,34 @@ import java.util.function.LongSupplier;
  * The write-ahead log of one node. Thread-safe, including for virtual threads.
  *
  * <h2>Design</h2>
- * {@link #append} assigns the LSN and encodes the entry as {@link Frame}s in memory, under one lock. A dedicated {@link LogThread} performs all writes. When a caller waits in {@link #sync} or enough bytes are pending, the thread takes all pending frames, writes them with one call per segment, fsyncs once, and completes every waiter that is covered. Entries appended in the meantime form the next group. More writers therefore produce larger groups, and no caller waits for more than two fsyncs. Callers never write on their own thread, because interrupting a thread closes the {@code FileChannel} that it is using.
+ *
+ * {@link #append} assigns the LSN and encodes the entry as {@link Frame}s in memory, under one
+ * lock. A dedicated {@link LogThread} performs all writes. When a caller waits in {@link #sync} or
+ * enough bytes are pending, the thread takes all pending frames, writes them with one call per
+ * segment, fsyncs once, and completes every waiter that is covered. Entries appended in the
+ * meantime form the next group. More writers therefore produce larger groups, and no caller waits
+ * for more than two fsyncs. Callers never write on their own thread, because interrupting a thread
+ * closes the {@code FileChannel} that it is using.
  *
  * <h2>Guarantees</h2>
+ *
  * <ul>
- * <li>An entry that {@code sync} has confirmed survives any crash unchanged, or {@link #open} fails with {@link LogCorruptedException}.
- * <li>Of the unconfirmed entries, at most a prefix survives. Recovery never returns a partial entry or an entry after a gap.
- * <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops permanently. The only exception is a write to a full disk (see {@link GroupCommitWriter}).
+ *   <li>An entry that {@code sync} has confirmed survives any crash unchanged, or {@link #open}
+ *       fails with {@link LogCorruptedException}.
+ *   <li>Of the unconfirmed entries, at most a prefix survives. Recovery never returns a partial
+ *       entry or an entry after a gap.
+ *   <li>A failed write or fsync is not retried. The state of the disk is unknown, so the log stops
+ *       permanently. The only exception is a write to a full disk (see {@link GroupCommitWriter}).
  * </ul>
- * {@link SegmentHeader}, {@link Frame} and {@link TruncationIntent} describe the file formats, and {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is distinguished from corruption.
+ *
+ * {@link SegmentHeader}, {@link Frame} and {@link TruncationIntent} describe the file formats, and
+ * {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is
+ * distinguished from corruption.
  *
  * <h2>Costs</h2>
- * Each frame of up to 1 MiB has 64 bytes of overhead. Each byte is copied once and checksummed once with CRC32C. Each group needs one write and one fsync.
+ *
+ * Each frame of up to 1 MiB has 64 bytes of overhead. Each byte is copied once and checksummed once
+ * with CRC32C. Each group needs one write and one fsync.
  */
 public final class WriteAheadLog implements AutoCloseable {
 
@@ -49,15 +66,18 @@ public final class WriteAheadLog implements AutoCloseable {
         thread = new LogThread(settings, files, state, lock, appendLockReleased, space);
         readable = new ReadableLog(disk, state, lock);
         truncator = new LogTruncator(readable, disk, files, state, thread, lock);
-        appendLock = new AppendLock(settings, state, lock, appendLockReleased, space, thread, truncator);
+        appendLock =
+                new AppendLock(settings, state, lock, appendLockReleased, space, thread, truncator);
         retention = new Retention(state, thread, truncator, lock);
     }
 
     /**
      * Opens the log, or creates an empty one. A torn tail is truncated.
      *
-     * @param directory the log directory, which is created if necessary. It must contain only the log, and the caller must have locked it.
-     * @throws LogCorruptedException if durable entries cannot be read. It names the file, offset and LSN.
+     * @param directory the log directory, which is created if necessary. It must contain only the
+     *     log, and the caller must have locked it.
+     * @throws LogCorruptedException if durable entries cannot be read. It names the file, offset
+     *     and LSN.
      * @throws UncheckedIOException on an I/O error
      */
     public static WriteAheadLog open(Path directory, LogSettings settings) {
@@ -67,19 +87,28 @@ public final class WriteAheadLog implements AutoCloseable {
     /**
      * Opens the log, tolerating corruption in entries that are no longer needed.
      *
-     * @param needed the first entry that the caller needs. A corrupt segment before it is deleted, along with all earlier segments.
+     * @param needed the first entry that the caller needs. A corrupt segment before it is deleted,
+     *     along with all earlier segments.
      */
     public static WriteAheadLog open(Path directory, LogSettings settings, Lsn needed) {
         try {
-            Executor background = task -> Thread.ofPlatform().daemon().name("lynse-log-fill").start(task);
-            return open(DirectoryDisk.at(directory), settings, background, new SecureRandom()::nextLong, needed);
+            Executor background =
+                    task -> Thread.ofPlatform().daemon().name("lynse-log-fill").start(task);
+            return open(
+                    DirectoryDisk.at(directory),
+                    settings,
+                    background,
+                    new SecureRandom()::nextLong,
+                    needed);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot open the log in " + directory + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot open the log in " + directory + ": " + failure.getMessage(), failure);
         }
     }
 
     /**
-     * Repairs a copy that was taken while the log was being written. It keeps the entries from {@code from} up to the first gap.
+     * Repairs a copy that was taken while the log was being written. It keeps the entries from
+     * {@code from} up to the first gap.
      *
      * @param from the first required entry
      * @param upTo the last required entry
@@ -89,23 +118,33 @@ public final class WriteAheadLog implements AutoCloseable {
     public static Lsn repairCopy(Path directory, LogSettings settings, Lsn from, Lsn upTo) {
         try {
             DirectoryDisk disk = DirectoryDisk.at(directory);
-            return CopiedLog.repair(disk, new SegmentFiles(disk, settings.segmentBytes(), Runnable::run), from, upTo);
+            return CopiedLog.repair(
+                    disk,
+                    new SegmentFiles(disk, settings.segmentBytes(), Runnable::run),
+                    from,
+                    upTo);
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot open the log in " + directory + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot open the log in " + directory + ": " + failure.getMessage(), failure);
         }
     }
 
     /**
-     * Turns {@linkplain #segmentPrefixes segment prefixes} into a valid log by durably padding each file with zeros to its full length.
+     * Turns {@linkplain #segmentPrefixes segment prefixes} into a valid log by durably padding each
+     * file with zeros to its full length.
      *
      * @throws LogCorruptedException if a file is not a valid segment prefix
      */
     public static void completeCopy(Path directory) {
         try {
             DirectoryDisk disk = DirectoryDisk.at(directory);
-            CopiedLog.complete(disk, new SegmentFiles(disk, LogSettings.DEFAULT.segmentBytes(), Runnable::run));
+            CopiedLog.complete(
+                    disk,
+                    new SegmentFiles(disk, LogSettings.DEFAULT.segmentBytes(), Runnable::run));
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot complete the log in " + directory + ": " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot complete the log in " + directory + ": " + failure.getMessage(),
+                    failure);
         }
     }
 
@@ -113,12 +152,22 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param background preallocates segment files
      * @param segmentIds a source of random segment ids
      */
-    static WriteAheadLog open(LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds) throws IOException {
+    static WriteAheadLog open(
+            LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds)
+            throws IOException {
         return open(disk, settings, background, segmentIds, Lsn.NONE.next());
     }
 
-    /** @param needed the first entry that must be intact */
-    static WriteAheadLog open(LogDisk disk, LogSettings settings, Executor background, LongSupplier segmentIds, Lsn needed) throws IOException {
+    /**
+     * @param needed the first entry that must be intact
+     */
+    static WriteAheadLog open(
+            LogDisk disk,
+            LogSettings settings,
+            Executor background,
+            LongSupplier segmentIds,
+            Lsn needed)
+            throws IOException {
         var files = new SegmentFiles(disk, settings.segmentBytes(), background);
         var state = new LogState(LogRecovery.run(disk, files, needed), settings, files, segmentIds);
         if (state.active().file == null) files.create(state.active());
@@ -129,7 +178,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Appends an entry and returns its LSN. The payload is copied without changing its position, so the caller may reuse the buffer. The entry is readable immediately, and is durable when {@link #sync} completes. Blocks while too many bytes are waiting to be written.
+     * Appends an entry and returns its LSN. The payload is copied without changing its position, so
+     * the caller may reuse the buffer. The entry is readable immediately, and is durable when
+     * {@link #sync} completes. Blocks while too many bytes are waiting to be written.
      *
      * @param epoch the epoch, which must not be lower than that of the last entry
      * @param type the entry type, at least 1
@@ -154,26 +205,39 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes with the durable LSN when all entries up to {@code upTo} are durable.
+     * Returns a future that completes with the durable LSN when all entries up to {@code upTo} are
+     * durable.
      *
-     * <p>Futures complete in LSN order on the log thread. Dependent actions therefore run in order, but they delay the next group commit. They should hand off long work and must never wait for the log.
+     * <p>Futures complete in LSN order on the log thread. Dependent actions therefore run in order,
+     * but they delay the next group commit. They should hand off long work and must never wait for
+     * the log.
      *
-     * <p>If the log fails at any time after the append, the future fails with {@link LogFailedException}. The entry may still be on disk, so the caller must treat its outcome as unknown.
+     * <p>If the log fails at any time after the append, the future fails with {@link
+     * LogFailedException}. The entry may still be on disk, so the caller must treat its outcome as
+     * unknown.
      *
      * @param upTo an LSN no higher than {@link #lastLsn}
      */
     public CompletableFuture<Lsn> sync(Lsn upTo) {
         lock.lock();
         try {
-            if (upTo.value() > state.lastLsn()) throw new IllegalArgumentException("entry " + upTo + " is not in the log, which ends at " + state.lastLsn());
-            if (upTo.value() <= state.durable()) return CompletableFuture.completedFuture(new Lsn(state.durable()));
+            if (upTo.value() > state.lastLsn()) {
+                throw new IllegalArgumentException(
+                        "entry " + upTo + " is not in the log, which ends at " + state.lastLsn());
+            }
+            if (upTo.value() <= state.durable()) {
+                return CompletableFuture.completedFuture(new Lsn(state.durable()));
+            }
             return thread.sync(upTo.value());
         } finally {
             lock.unlock();
         }
     }
 
-    /** Requests an fsync of all appended entries, like {@link #sync}, but reports completion only to the listeners. */
+    /**
+     * Requests an fsync of all appended entries, like {@link #sync}, but reports completion only to
+     * the listeners.
+     */
     public void requestSync() {
         lock.lock();
         try {
@@ -203,7 +267,10 @@ public final class WriteAheadLog implements AutoCloseable {
         return readUnderLock(state::firstLsn);
     }
 
-    /** Returns the LSN of the last appended entry, durable or not, or {@link Lsn#NONE} if there is none. */
+    /**
+     * Returns the LSN of the last appended entry, durable or not, or {@link Lsn#NONE} if there is
+     * none.
+     */
     public Lsn lastLsn() {
         return readUnderLock(state::lastLsn);
     }
@@ -220,32 +287,50 @@ public final class WriteAheadLog implements AutoCloseable {
      * @throws LogTrimmedException if the entry has been trimmed
      */
     public LogReader read(Lsn from) {
-        if (from.value() < 1) throw new IllegalArgumentException("the LSN to read from must be at least 1");
+        if (from.value() < 1) {
+            throw new IllegalArgumentException("the LSN to read from must be at least 1");
+        }
         return new LogReader(readable, from.value());
     }
 
     /**
-     * Durably removes the entries from {@code lsn} on. Pending syncs for those entries fail. After a crash during the call, either all of them remain or the next startup removes them.
+     * Durably removes the entries from {@code lsn} on. Pending syncs for those entries fail. After
+     * a crash during the call, either all of them remain or the next startup removes them.
      *
      * @param lsn an LSN from {@link #firstLsn} to one above {@link #lastLsn}, which removes nothing
      */
     public void truncateFrom(Lsn lsn) {
-        appendLock.runExclusively(() -> {
-            if (lsn.value() < state.firstLsn() || lsn.value() > state.lastLsn() + 1) {
-                throw new IllegalArgumentException(
-                        "cannot truncate from " + lsn + ": the log contains entries " + state.firstLsn() + " to " + state.lastLsn());
-            }
-            if (lsn.value() <= state.lastLsn()) thread.run(() -> truncator.truncateFrom(lsn.value()));
-        });
-    }
-
-    /** Durably empties the log, so that it continues after entry {@code last} of epoch {@code epoch}. Used after a rebuild from a snapshot. After a crash during the call, either the log is unchanged or the next startup empties it. */
-    public void resetAfter(Lsn last, Epoch epoch) {
-        appendLock.runExclusively(() -> thread.run(() -> truncator.resetAfter(last.value(), epoch.value())));
+        appendLock.runExclusively(
+                () -> {
+                    if (lsn.value() < state.firstLsn() || lsn.value() > state.lastLsn() + 1) {
+                        throw new IllegalArgumentException(
+                                "cannot truncate from "
+                                        + lsn
+                                        + ": the log contains entries "
+                                        + state.firstLsn()
+                                        + " to "
+                                        + state.lastLsn());
+                    }
+                    if (lsn.value() <= state.lastLsn()) {
+                        thread.run(() -> truncator.truncateFrom(lsn.value()));
+                    }
+                });
     }
 
     /**
-     * Returns the segment prefixes that contain a range of entries. {@link #completeCopy} turns them into a log on another node. They are immutable while the entries are pinned with {@link Retention#pin}.
+     * Durably empties the log, so that it continues after entry {@code last} of epoch {@code
+     * epoch}. Used after a rebuild from a snapshot. After a crash during the call, either the log
+     * is unchanged or the next startup empties it.
+     */
+    public void resetAfter(Lsn last, Epoch epoch) {
+        appendLock.runExclusively(
+                () -> thread.run(() -> truncator.resetAfter(last.value(), epoch.value())));
+    }
+
+    /**
+     * Returns the segment prefixes that contain a range of entries. {@link #completeCopy} turns
+     * them into a log on another node. They are immutable while the entries are pinned with {@link
+     * Retention#pin}.
      *
      * @param from the first entry, at most one above {@code upTo}
      * @param upTo the last entry. It must be durable and committed, so that it is never truncated.
@@ -264,7 +349,10 @@ public final class WriteAheadLog implements AutoCloseable {
         return retention;
     }
 
-    /** Returns the last LSN of each epoch in ascending order. It covers the retained entries and the entry just before them. */
+    /**
+     * Returns the last LSN of each epoch in ascending order. It covers the retained entries and the
+     * entry just before them.
+     */
     public List<EpochEnd> epochs() {
         lock.lock();
         try {
@@ -274,12 +362,18 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Returns whether writes are stalled because the disk is full. They resume automatically when space is freed. */
+    /**
+     * Returns whether writes are stalled because the disk is full. They resume automatically when
+     * space is freed.
+     */
     public boolean isStalled() {
         return thread.isStalled();
     }
 
-    /** Returns how long the current disk operation has been running, including any wait for free space, or zero if there is none. */
+    /**
+     * Returns how long the current disk operation has been running, including any wait for free
+     * space, or zero if there is none.
+     */
     public Duration currentIoDuration() {
         return thread.currentIoDuration();
     }
@@ -294,7 +388,9 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Makes all appended entries durable and closes the files. Incomplete entries are discarded. */
+    /**
+     * Makes all appended entries durable and closes the files. Incomplete entries are discarded.
+     */
     @Override
     public void close() {
         thread.close();

@@ -1,4 +1,7 @@
-/** The write-ahead log: append, sync, read and trim by LSN. Entries are opaque (type, version, bytes) tuples. */
+/**
+ * The write-ahead log: append, sync, read and trim by LSN. Entries are opaque (type, version,
+ * bytes) tuples.
+ */
 @NullMarked
 package io.lynse.storage.log;
 

@@ -23,7 +23,9 @@ public final class RateLimiter {
         nextPermitNanos = clock.getAsLong();
     }
 
-    /** Reserves bytes that are about to be sent, and returns how long to wait before sending them. */
+    /**
+     * Reserves bytes that are about to be sent, and returns how long to wait before sending them.
+     */
     public synchronized Duration reserve(long bytes) {
         long now = clock.getAsLong();
         if (nextPermitNanos - now < 0) nextPermitNanos = now; // unused budget does not accumulate

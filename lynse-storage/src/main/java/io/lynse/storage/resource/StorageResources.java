@@ -1,16 +1,18 @@
 package io.lynse.storage.resource;
 
 /**
- * The background threads and the scrub rate that all stores of a process share. A store owns only its log thread and its
- * apply thread. Close the stores first.
+ * The background threads and the scrub rate that all stores of a process share. A store owns only
+ * its log thread and its apply thread. Close the stores first.
  */
 public final class StorageResources implements AutoCloseable {
 
     /** The rate of a scrub on request, if continuous scrubbing is off. */
     private static final long ON_DEMAND_SCRUB_BYTES_PER_SECOND = 20 << 20;
 
-    // A checkpoint or a disk check can wait for an apply thread that is blocked on a full disk. With a fixed number of
-    // threads, that would keep the other stores from trimming their logs and from noticing free space.
+    // A checkpoint or a disk check can wait for an apply thread that is blocked on a full disk.
+    // With a fixed number of
+    // threads, that would keep the other stores from trimming their logs and from noticing free
+    // space.
     private final TaskPool checkpoints = TaskPool.elastic("lynse-checkpoint");
     private final TaskPool diskChecks = TaskPool.elastic("lynse-disk");
     private final TaskPool scrubs = TaskPool.lowPriority("lynse-scrub");
@@ -18,10 +20,15 @@ public final class StorageResources implements AutoCloseable {
     private final RateLimiter scrubRate;
     private final boolean scrubsContinuously;
 
-    /** @param scrubBytesPerSecond the limit for all stores together; 0 scrubs only on request */
+    /**
+     * @param scrubBytesPerSecond the limit for all stores together; 0 scrubs only on request
+     */
     public StorageResources(long scrubBytesPerSecond) {
         scrubsContinuously = scrubBytesPerSecond > 0;
-        scrubRate = new RateLimiter(scrubsContinuously ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND, System::nanoTime);
+        scrubRate =
+                new RateLimiter(
+                        scrubsContinuously ? scrubBytesPerSecond : ON_DEMAND_SCRUB_BYTES_PER_SECOND,
+                        System::nanoTime);
     }
 
     public TaskGroup newCheckpointTasks() {

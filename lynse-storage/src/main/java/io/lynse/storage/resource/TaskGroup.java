@@ -1,5 +1,8 @@
 package io.lynse.storage.resource;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,12 +10,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The tasks of one user of a {@link TaskPool}. Closing the group cancels only its own tasks. A running task is never
- * interrupted, because an interrupt closes the file channel that the task is using. Thread-safe.
+ * The tasks of one user of a {@link TaskPool}. Closing the group cancels only its own tasks. A
+ * running task is never interrupted, because an interrupt closes the file channel that the task is
+ * using. Thread-safe.
  */
 public final class TaskGroup implements AutoCloseable {
 
@@ -31,7 +33,9 @@ public final class TaskGroup implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Runs the task as soon as a thread is free. Returns false if the group or the pool is closed. */
+    /**
+     * Runs the task as soon as a thread is free. Returns false if the group or the pool is closed.
+     */
     public boolean execute(Runnable task) {
         return schedule(task, Duration.ZERO);
     }
@@ -61,7 +65,8 @@ public final class TaskGroup implements AutoCloseable {
         }
         try {
             task.run();
-        } catch (RuntimeException | Error failure) { // a scheduled executor would discard it silently
+        } catch (RuntimeException
+                | Error failure) { // a scheduled executor would discard it silently
             log.atError().setCause(failure).log("unexpected error in background task");
         } finally {
             finished();
@@ -78,7 +83,10 @@ public final class TaskGroup implements AutoCloseable {
         }
     }
 
-    /** Cancels the tasks that have not started and rejects new ones. Does not wait for running tasks. */
+    /**
+     * Cancels the tasks that have not started and rejects new ones. Does not wait for running
+     * tasks.
+     */
     @Override
     public void close() {
         lock.lock();

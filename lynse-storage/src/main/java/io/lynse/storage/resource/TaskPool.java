@@ -1,5 +1,7 @@
 package io.lynse.storage.resource;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -9,11 +11,11 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Daemon threads that several users share, each through its own {@link TaskGroup}. Threads start on first use. The queue
- * has no limit of its own: each user keeps a fixed number of tasks pending, per replica or per collection.
+ * Daemon threads that several users share, each through its own {@link TaskGroup}. Threads start on
+ * first use. The queue has no limit of its own: each user keeps a fixed number of tasks pending,
+ * per replica or per collection.
  */
 public final class TaskPool implements AutoCloseable {
 
@@ -22,7 +24,10 @@ public final class TaskPool implements AutoCloseable {
     private final ScheduledThreadPoolExecutor scheduler;
     private final @Nullable ExecutorService workers; // null: tasks run on the scheduler's threads
 
-    private TaskPool(int schedulerThreads, ThreadFactory schedulerFactory, @Nullable ExecutorService workers) {
+    private TaskPool(
+            int schedulerThreads,
+            ThreadFactory schedulerFactory,
+            @Nullable ExecutorService workers) {
         this.workers = workers;
         scheduler = new ScheduledThreadPoolExecutor(schedulerThreads, schedulerFactory);
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -31,23 +36,33 @@ public final class TaskPool implements AutoCloseable {
 
     /** Creates a pool that runs at most {@code threads} tasks at a time. */
     public static TaskPool fixed(String name, int threads) {
-        return new TaskPool(threads, Thread.ofPlatform().daemon().name(name + "-", 0).factory(), null);
+        return new TaskPool(
+                threads, Thread.ofPlatform().daemon().name(name + "-", 0).factory(), null);
     }
 
     /** Creates a pool with one low-priority thread. */
     public static TaskPool lowPriority(String name) {
-        return new TaskPool(1, Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name(name).factory(), null);
+        return new TaskPool(
+                1,
+                Thread.ofPlatform().daemon().priority(Thread.MIN_PRIORITY).name(name).factory(),
+                null);
     }
 
     /**
-     * Creates a pool for tasks that may block indefinitely. It adds a thread when all are busy, so that a blocked task
-     * does not delay other users. Idle threads exit.
+     * Creates a pool for tasks that may block indefinitely. It adds a thread when all are busy, so
+     * that a blocked task does not delay other users. Idle threads exit.
      */
     public static TaskPool elastic(String name) {
-        var workers = new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
-                Thread.ofPlatform().daemon().name(name + "-", 0).factory());
-        return new TaskPool(1, Thread.ofPlatform().daemon().name(name + "-timer").factory(), workers);
+        var workers =
+                new ThreadPoolExecutor(
+                        0,
+                        Integer.MAX_VALUE,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        Thread.ofPlatform().daemon().name(name + "-", 0).factory());
+        return new TaskPool(
+                1, Thread.ofPlatform().daemon().name(name + "-timer").factory(), workers);
     }
 
     /** Returns a group for one user. Closing the group leaves this pool running. */
@@ -60,7 +75,9 @@ public final class TaskPool implements AutoCloseable {
         return new TaskGroup(this, this::close);
     }
 
-    /** @throws RejectedExecutionException if the pool is closed */
+    /**
+     * @throws RejectedExecutionException if the pool is closed
+     */
     Future<?> schedule(Runnable task, Duration delay) {
         ExecutorService separate = workers;
         Runnable due = separate == null ? task : () -> handOver(task, separate);

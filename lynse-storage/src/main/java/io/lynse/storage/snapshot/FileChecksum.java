@@ -1,10 +1,13 @@
 package io.lynse.storage.snapshot;
 
 import io.lynse.storage.dataset.CheckpointFile;
+
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
-/** Computes the checksum of a {@link CheckpointFile} incrementally, as its bytes arrive in order. */
+/**
+ * Computes the checksum of a {@link CheckpointFile} incrementally, as its bytes arrive in order.
+ */
 final class FileChecksum {
 
     private final CheckpointFile file;
@@ -25,13 +28,17 @@ final class FileChecksum {
         ByteBuffer part = chunk.duplicate();
         int covered = (int) Math.clamp(file.checksummedBytes() - bytes, 0, part.remaining());
         crc.update(part.slice(part.position(), covered));
-        for (int index = part.position() + covered; index < part.limit(); index++) footer = footer << 8 | part.get(index) & 0xFF;
+        for (int index = part.position() + covered; index < part.limit(); index++) {
+            footer = footer << 8 | part.get(index) & 0xFF;
+        }
         bytes += part.remaining();
     }
 
     /** Returns whether the file is complete and matches the checksum in the manifest. */
     boolean matches() {
-        boolean footerMatches = file.bytes() - file.checksummedBytes() != Long.BYTES || footer == Integer.toUnsignedLong(file.crc32());
+        boolean footerMatches =
+                file.bytes() - file.checksummedBytes() != Long.BYTES
+                        || footer == Integer.toUnsignedLong(file.crc32());
         return bytes == file.bytes() && (int) crc.getValue() == file.crc32() && footerMatches;
     }
 }

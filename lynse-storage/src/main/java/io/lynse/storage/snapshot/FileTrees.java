@@ -1,6 +1,7 @@
 package io.lynse.storage.snapshot;
 
 import io.lynse.storage.directory.AtomicFile;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,10 @@ final class FileTrees {
 
     private FileTrees() {}
 
-    /** Lists all descendants, parents before children. Returns an empty list if the directory does not exist. */
+    /**
+     * Lists all descendants, parents before children. Returns an empty list if the directory does
+     * not exist.
+     */
     static List<Path> descendants(Path root) throws IOException {
         if (!Files.isDirectory(root)) return List.of();
         try (Stream<Path> all = Files.walk(root)) {
@@ -21,7 +25,9 @@ final class FileTrees {
         }
     }
 
-    /** Deletes a file, or a directory with its contents. Does nothing if the path does not exist. */
+    /**
+     * Deletes a file, or a directory with its contents. Does nothing if the path does not exist.
+     */
     static void delete(Path root) throws IOException {
         if (!Files.exists(root)) return;
         for (Path path : descendants(root).reversed()) Files.deleteIfExists(path);
@@ -30,7 +36,11 @@ final class FileTrees {
 
     /** Fsyncs a directory and all its subdirectories. File contents are not synced. */
     static void syncDirectories(Path root) throws IOException {
-        List<Path> directories = descendants(root).stream().filter(Files::isDirectory).sorted(Comparator.comparing(Path::getNameCount).reversed()).toList();
+        List<Path> directories =
+                descendants(root).stream()
+                        .filter(Files::isDirectory)
+                        .sorted(Comparator.comparing(Path::getNameCount).reversed())
+                        .toList();
         for (Path each : directories) AtomicFile.syncDirectory(each);
         AtomicFile.syncDirectory(root);
     }

@@ -2,6 +2,9 @@ package io.lynse.storage.snapshot;
 
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.directory.AtomicFile;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,12 +22,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Stages the files of another member's snapshot as they arrive. They are stored under {@code incoming/files} in the data directory, in the layout of a data directory. A file with its final name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
+ * Stages the files of another member's snapshot as they arrive. They are stored under {@code
+ * incoming/files} in the data directory, in the layout of a data directory. A file with its final
+ * name is complete and verified. A partial file is named {@code NAME.LENGTH.CHECKSUM.part}.
  *
- * <p>Name, length and checksum identify a file's contents, so data from any earlier attempt is reused instead of fetched again. This class is not thread-safe, except for the progress counters.
+ * <p>Name, length and checksum identify a file's contents, so data from any earlier attempt is
+ * reused instead of fetched again. This class is not thread-safe, except for the progress counters.
  */
 public final class IncomingFiles implements AutoCloseable {
 
@@ -40,8 +45,12 @@ public final class IncomingFiles implements AutoCloseable {
 
     /** The state of a file after a chunk was appended. */
     public enum AppendResult {
-        INCOMPLETE, COMPLETE,
-        /** All bytes arrived, but the checksum does not match the manifest. The file was deleted and must be fetched again from the start. */
+        INCOMPLETE,
+        COMPLETE,
+        /**
+         * All bytes arrived, but the checksum does not match the manifest. The file was deleted and
+         * must be fetched again from the start.
+         */
         CORRUPT
     }
 
@@ -54,7 +63,9 @@ public final class IncomingFiles implements AutoCloseable {
 
     private record PartialFile(int file, FileChannel out, FileChecksum checksum) {}
 
-    /** @param directory the node's data directory */
+    /**
+     * @param directory the node's data directory
+     */
     public IncomingFiles(Path directory, CheckpointManifest manifest) {
         this.stagingDirectory = directory.resolve(DIRECTORY_NAME);
         this.manifest = manifest;
@@ -79,7 +90,8 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     /**
-     * Prepares the staging directory for a manifest. Existing files that belong to the manifest are verified and kept. All others are deleted.
+     * Prepares the staging directory for a manifest. Existing files that belong to the manifest are
+     * verified and kept. All others are deleted.
      *
      * @throws UncheckedIOException on an I/O error
      */
@@ -90,7 +102,10 @@ public final class IncomingFiles implements AutoCloseable {
             complete.clear();
             bytesTotal = newManifest.bytes();
             bytesDone.set(0);
-            for (String each : List.of("log", "collections")) Files.createDirectories(files().resolve(each)); // A checkpoint may have no collections.
+            // A checkpoint may have no collections.
+            for (String each : List.of("log", "collections")) {
+                Files.createDirectories(files().resolve(each));
+            }
             AtomicFile.syncDirectory(parent(stagingDirectory.toAbsolutePath()));
             deleteUnlistedFiles();
             for (int file = 0; file < manifest.files().size(); file++) resumeFile(file);
@@ -100,10 +115,17 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     private void deleteUnlistedFiles() throws IOException {
-        Set<Path> expected = manifest.files().stream().flatMap(file -> Stream.of(finalPath(file), partialPath(file))).collect(Collectors.toSet());
-        Set<Path> directories = expected.stream().map(IncomingFiles::parent).collect(Collectors.toSet());
+        Set<Path> expected =
+                manifest.files().stream()
+                        .flatMap(file -> Stream.of(finalPath(file), partialPath(file)))
+                        .collect(Collectors.toSet());
+        Set<Path> directories =
+                expected.stream().map(IncomingFiles::parent).collect(Collectors.toSet());
         for (Path found : FileTrees.descendants(files()).reversed()) {
-            boolean kept = expected.contains(found) || directories.contains(found) || parent(found).equals(files()) && Files.isDirectory(found);
+            boolean kept =
+                    expected.contains(found)
+                            || directories.contains(found)
+                            || parent(found).equals(files()) && Files.isDirectory(found);
             if (!kept) FileTrees.delete(found);
         }
     }
@@ -112,7 +134,9 @@ public final class IncomingFiles implements AutoCloseable {
         CheckpointFile expected = manifest.files().get(file);
         Path target = finalPath(expected);
         Files.createDirectories(parent(target));
-        if (Files.exists(target) && Files.size(target) == expected.bytes() && checksumOf(expected, target).matches()) {
+        if (Files.exists(target)
+                && Files.size(target) == expected.bytes()
+                && checksumOf(expected, target).matches()) {
             complete.set(file);
             bytesDone.addAndGet(expected.bytes());
             Files.deleteIfExists(partialPath(expected));
@@ -123,7 +147,8 @@ public final class IncomingFiles implements AutoCloseable {
         PartialFile part = openPartial(file, expected);
         long received = part.checksum.bytes();
         bytesDone.addAndGet(received);
-        if (received >= expected.bytes()) finishFile(part, expected); // The file is empty, or was fully received before a crash.
+        // The file is empty, or was fully received before a crash.
+        if (received >= expected.bytes()) finishFile(part, expected);
         closePart();
     }
 
@@ -131,9 +156,16 @@ public final class IncomingFiles implements AutoCloseable {
     public List<MissingRange> missing() {
         try {
             var missing = new ArrayList<MissingRange>();
-            for (int file = complete.nextClearBit(0); file < manifest.files().size(); file = complete.nextClearBit(file + 1)) {
+            for (int file = complete.nextClearBit(0);
+                    file < manifest.files().size();
+                    file = complete.nextClearBit(file + 1)) {
                 CheckpointFile expected = manifest.files().get(file);
-                long received = open != null && open.file == file ? open.checksum.bytes() : Files.exists(partialPath(expected)) ? Files.size(partialPath(expected)) : 0;
+                long received =
+                        open != null && open.file == file
+                                ? open.checksum.bytes()
+                                : Files.exists(partialPath(expected))
+                                        ? Files.size(partialPath(expected))
+                                        : 0;
                 missing.add(new MissingRange(file, received, expected.bytes() - received));
             }
             return missing;
@@ -151,20 +183,35 @@ public final class IncomingFiles implements AutoCloseable {
      * @throws UncheckedIOException on an I/O error
      */
     public AppendResult append(int file, long offset, ByteBuffer chunk) {
-        if (file < 0 || file >= manifest.files().size() || complete.get(file)) throw new IllegalArgumentException("file " + file + " is already complete or not in the manifest");
+        if (file < 0 || file >= manifest.files().size() || complete.get(file)) {
+            throw new IllegalArgumentException(
+                    "file " + file + " is already complete or not in the manifest");
+        }
         CheckpointFile expected = manifest.files().get(file);
         try {
             PartialFile part = openPartial(file, expected);
             long received = part.checksum.bytes();
             if (offset != received || chunk.remaining() > expected.bytes() - received) {
                 throw new IllegalArgumentException(
-                        "unexpected chunk of " + chunk.remaining() + " bytes at offset " + offset + " of " + expected.path() + ": received " + received + " of " + expected.bytes() + " bytes so far");
+                        "unexpected chunk of "
+                                + chunk.remaining()
+                                + " bytes at offset "
+                                + offset
+                                + " of "
+                                + expected.path()
+                                + ": received "
+                                + received
+                                + " of "
+                                + expected.bytes()
+                                + " bytes so far");
             }
             part.checksum.add(chunk);
             int bytes = chunk.remaining();
             for (long at = offset; chunk.hasRemaining(); ) at += part.out.write(chunk, at);
             bytesDone.addAndGet(bytes);
-            return part.checksum.bytes() < expected.bytes() ? AppendResult.INCOMPLETE : finishFile(part, expected);
+            return part.checksum.bytes() < expected.bytes()
+                    ? AppendResult.INCOMPLETE
+                    : finishFile(part, expected);
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
@@ -185,12 +232,15 @@ public final class IncomingFiles implements AutoCloseable {
     }
 
     /**
-     * Fsyncs the staging directories after the last file has arrived. The file contents are already durable.
+     * Fsyncs the staging directories after the last file has arrived. The file contents are already
+     * durable.
      *
      * @throws IllegalStateException if a file is incomplete
      */
     public void sync() {
-        if (complete.cardinality() < manifest.files().size()) throw new IllegalStateException("some snapshot files are incomplete");
+        if (complete.cardinality() < manifest.files().size()) {
+            throw new IllegalStateException("some snapshot files are incomplete");
+        }
         try {
             FileTrees.syncDirectories(stagingDirectory);
         } catch (IOException failure) {
@@ -222,8 +272,13 @@ public final class IncomingFiles implements AutoCloseable {
         if (open != null && open.file == file) return open;
         closePart();
         Path part = partialPath(expected);
-        FileChecksum checksum = Files.exists(part) ? checksumOf(expected, part) : new FileChecksum(expected);
-        open = new PartialFile(file, FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE), checksum);
+        FileChecksum checksum =
+                Files.exists(part) ? checksumOf(expected, part) : new FileChecksum(expected);
+        open =
+                new PartialFile(
+                        file,
+                        FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                        checksum);
         return open;
     }
 
@@ -257,6 +312,7 @@ public final class IncomingFiles implements AutoCloseable {
     private UncheckedIOException ioFailure(IOException failure) {
         // ClosedChannelException has no message.
         String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return new UncheckedIOException("cannot stage snapshot files in " + stagingDirectory + ": " + reason, failure);
+        return new UncheckedIOException(
+                "cannot stage snapshot files in " + stagingDirectory + ": " + reason, failure);
     }
 }

@@ -1,6 +1,10 @@
 package io.lynse.storage.snapshot;
 
 import io.lynse.storage.directory.AtomicFile;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +14,16 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Atomically replaces a node's data with a fetched snapshot. The marker file {@code install} is the commit point. A crash before it is durable leaves the old data. After a later crash, the next startup finishes the installation.
+ * Atomically replaces a node's data with a fetched snapshot. The marker file {@code install} is the
+ * commit point. A crash before it is durable leaves the old data. After a later crash, the next
+ * startup finishes the installation.
  *
- * <p>Each top-level file or directory is replaced separately: the old one moves to {@code outgoing}, and then the new one moves into place. A name that is still in {@code incoming} has not been installed yet, so every step is idempotent. Other files in the data directory (node id, membership, cluster metadata) are not part of the snapshot and are kept.
+ * <p>Each top-level file or directory is replaced separately: the old one moves to {@code
+ * outgoing}, and then the new one moves into place. A name that is still in {@code incoming} has
+ * not been installed yet, so every step is idempotent. Other files in the data directory (node id,
+ * membership, cluster metadata) are not part of the snapshot and are kept.
  */
 public final class SnapshotInstaller {
 
@@ -32,7 +39,8 @@ public final class SnapshotInstaller {
 
     /**
      * @param directory a data directory that this process has locked
-     * @param names the top-level files and directories to replace. The snapshot must contain each of them.
+     * @param names the top-level files and directories to replace. The snapshot must contain each
+     *     of them.
      * @param obsolete the files that describe only the old data and are deleted
      */
     public SnapshotInstaller(Path directory, List<String> names, List<String> obsolete) {
@@ -41,17 +49,24 @@ public final class SnapshotInstaller {
         this.obsolete = obsolete;
     }
 
-    /** Commits the installation by writing the marker file. {@link #finish} then moves the files, and the old data must be closed by that time. */
+    /**
+     * Commits the installation by writing the marker file. {@link #finish} then moves the files,
+     * and the old data must be closed by that time.
+     */
     public void commit() {
         try {
             FileTrees.delete(outgoing());
             for (String name : names) {
-                if (!Files.exists(incoming().resolve(name))) throw new IllegalStateException("the staged snapshot is missing " + name);
+                if (!Files.exists(incoming().resolve(name))) {
+                    throw new IllegalStateException("the staged snapshot is missing " + name);
+                }
             }
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
-        AtomicFile.write(markerFile(), "the files in incoming replace those here\n".getBytes(StandardCharsets.UTF_8));
+        AtomicFile.write(
+                markerFile(),
+                "the files in incoming replace those here\n".getBytes(StandardCharsets.UTF_8));
     }
 
     /** Completes a committed installation. Does nothing if there is no marker file. */
@@ -61,10 +76,13 @@ public final class SnapshotInstaller {
             for (String name : obsolete) Files.deleteIfExists(directory.resolve(name));
             Files.createDirectories(outgoing());
             for (String name : names) move(name);
-            FileTrees.delete(directory.resolve(IncomingFiles.DIRECTORY_NAME)); // Only empty directories remain.
+            // Only empty directories remain.
+            FileTrees.delete(directory.resolve(IncomingFiles.DIRECTORY_NAME));
             AtomicFile.delete(markerFile());
             FileTrees.delete(outgoing());
-            log.atInfo().addKeyValue("directory", directory).log("installed snapshot, replacing the local data");
+            log.atInfo()
+                    .addKeyValue("directory", directory)
+                    .log("installed snapshot, replacing the local data");
         } catch (IOException failure) {
             throw ioFailure(failure);
         }
@@ -82,14 +100,20 @@ public final class SnapshotInstaller {
         syncDirectories();
     }
 
-    /** Fsyncs all directories involved in a move. In any sync order, a moved name survives a crash in one of them. */
+    /**
+     * Fsyncs all directories involved in a move. In any sync order, a moved name survives a crash
+     * in one of them.
+     */
     private void syncDirectories() throws IOException {
         AtomicFile.syncDirectory(outgoing());
         AtomicFile.syncDirectory(incoming());
         AtomicFile.syncDirectory(directory);
     }
 
-    /** Deletes old data that a crash left behind, and staged files that have not changed for a day. Newer staged files are kept, so that a fetch can resume. */
+    /**
+     * Deletes old data that a crash left behind, and staged files that have not changed for a day.
+     * Newer staged files are kept, so that a fetch can resume.
+     */
     public void clean(Instant now) {
         try {
             FileTrees.delete(outgoing());
@@ -119,6 +143,8 @@ public final class SnapshotInstaller {
     }
 
     private UncheckedIOException ioFailure(IOException failure) {
-        return new UncheckedIOException("cannot install the snapshot in " + directory + ": " + failure.getMessage(), failure);
+        return new UncheckedIOException(
+                "cannot install the snapshot in " + directory + ": " + failure.getMessage(),
+                failure);
     }
 }

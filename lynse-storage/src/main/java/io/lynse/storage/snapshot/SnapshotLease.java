@@ -13,6 +13,9 @@ import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.log.SegmentPrefix;
 import io.lynse.storage.log.WriteAheadLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,12 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint of a running engine that another node copies in chunks. Its files and the log after it are retained until the lease is closed, reaches its maximum age, or is revoked to free disk space. Thread-safe.
+ * A checkpoint of a running engine that another node copies in chunks. Its files and the log after
+ * it are retained until the lease is closed, reaches its maximum age, or is revoked to free disk
+ * space. Thread-safe.
  *
- * <p>The snapshot consists of a catalog that is generated in memory, the files of each collection's commit, and the log segment prefixes with the entries that the catalog includes but some collection's files do not. The first segment can also contain older entries, up to its own size.
+ * <p>The snapshot consists of a catalog that is generated in memory, the files of each collection's
+ * commit, and the log segment prefixes with the entries that the catalog includes but some
+ * collection's files do not. The first segment can also contain older entries, up to its own size.
  */
 public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
 
@@ -42,8 +48,11 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
     private @Nullable CheckpointManifest manifest;
     private volatile @Nullable String endReason;
 
-    /** @param onEnd called when the lease ends */
-    SnapshotLease(DataDirectory directory, RetainedCheckpoint retained, Consumer<SnapshotLease> onEnd) {
+    /**
+     * @param onEnd called when the lease ends
+     */
+    SnapshotLease(
+            DataDirectory directory, RetainedCheckpoint retained, Consumer<SnapshotLease> onEnd) {
         this.directory = directory.path();
         this.retained = retained;
         this.onEnd = onEnd;
@@ -53,17 +62,30 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
     /** Builds the manifest. Reads the log prefixes in full, and the footer of every other file. */
     void manifest(WriteAheadLog wal) {
         var files = new ArrayList<CheckpointFile>();
-        files.add(new CheckpointFile(CheckpointFile.CATALOG, catalog.length, catalog.length, crc(ByteBuffer.wrap(catalog))));
+        files.add(
+                new CheckpointFile(
+                        CheckpointFile.CATALOG,
+                        catalog.length,
+                        catalog.length,
+                        crc(ByteBuffer.wrap(catalog))));
         try {
             for (SegmentPrefix part : wal.segmentPrefixes(retained.log().from(), retained.lsn())) {
                 String path = DirectoryLayout.LOG + "/" + part.name();
-                files.add(new CheckpointFile(path, part.bytes(), part.bytes(), crc(directory.resolve(path), part.bytes())));
+                files.add(
+                        new CheckpointFile(
+                                path,
+                                part.bytes(),
+                                part.bytes(),
+                                crc(directory.resolve(path), part.bytes())));
             }
             for (Map.Entry<CollectionId, CommitPin> commit : retained.commits().entrySet()) {
-                files.addAll(commit.getValue().files(DirectoryLayout.COLLECTIONS + "/" + commit.getKey() + "/"));
+                files.addAll(
+                        commit.getValue()
+                                .files(DirectoryLayout.COLLECTIONS + "/" + commit.getKey() + "/"));
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read the snapshot files: " + failure.getMessage(), failure);
+            throw new UncheckedIOException(
+                    "cannot read the snapshot files: " + failure.getMessage(), failure);
         }
         manifest = new CheckpointManifest(retained.lsn(), files);
     }
@@ -71,7 +93,9 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
     /** Returns the manifest, which never changes. */
     public CheckpointManifest manifest() {
         CheckpointManifest built = manifest;
-        if (built == null) throw new IllegalStateException("the snapshot manifest has not been built yet");
+        if (built == null) {
+            throw new IllegalStateException("the snapshot manifest has not been built yet");
+        }
         return built;
     }
 
@@ -90,13 +114,27 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
      *
      * @param file the file's index in the {@link #manifest}
      * @param offset the start offset, at most the file's length
-     * @throws LynseException NotFound if the lease has ended, in which case the data must be discarded. InvalidArgument if the file or offset is out of range. Internal on an I/O error.
+     * @throws LynseException NotFound if the lease has ended, in which case the data must be
+     *     discarded. InvalidArgument if the file or offset is out of range. Internal on an I/O
+     *     error.
      */
     public void read(int file, long offset, ByteBuffer into) {
         List<CheckpointFile> files = manifest().files();
-        if (file < 0 || file >= files.size()) throw new LynseException(LynseError.invalid("file", "file index out of range: the snapshot has " + files.size() + " files"));
+        if (file < 0 || file >= files.size()) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "file",
+                            "file index out of range: the snapshot has "
+                                    + files.size()
+                                    + " files"));
+        }
         CheckpointFile requested = files.get(file);
-        if (offset < 0 || offset > requested.bytes()) throw new LynseException(LynseError.invalid("offset", "offset out of range: the file has " + requested.bytes() + " bytes"));
+        if (offset < 0 || offset > requested.bytes()) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "offset",
+                            "offset out of range: the file has " + requested.bytes() + " bytes"));
+        }
         requireActive();
         int bytes = (int) Math.min(into.remaining(), requested.bytes() - offset);
         if (requested.path().equals(CheckpointFile.CATALOG)) {
@@ -107,14 +145,21 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
             read(directory.resolve(requested.path()), offset, into, bytes);
         } catch (IOException failure) {
             requireActive();
-            throw new LynseException(new LynseError.Internal("cannot read " + requested.path() + ": " + failure.getMessage()), failure);
+            throw new LynseException(
+                    new LynseError.Internal(
+                            "cannot read " + requested.path() + ": " + failure.getMessage()),
+                    failure);
         }
-        requireActive(); // If the lease ended during the read, the data may be from a recycled file.
+        // If the lease ended during the read, the data may be from a recycled file.
+        requireActive();
     }
 
     private void requireActive() {
         String reason = endReason;
-        if (reason != null) throw new LynseException(new LynseError.NotFound("checkpoint", "at LSN " + lsn() + ", which " + reason));
+        if (reason != null) {
+            throw new LynseException(
+                    new LynseError.NotFound("checkpoint", "at LSN " + lsn() + ", which " + reason));
+        }
     }
 
     /** Ends the lease and releases its files and log entries. */
@@ -159,14 +204,18 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
         ByteBuffer part = ByteBuffer.allocate(CHECKSUM_BUFFER_BYTES);
         try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ)) {
             for (long position = 0; position < bytes; position += part.limit()) {
-                fill(in, position, part.clear().limit((int) Math.min(part.capacity(), bytes - position)));
+                fill(
+                        in,
+                        position,
+                        part.clear().limit((int) Math.min(part.capacity(), bytes - position)));
                 crc.update(part.flip());
             }
         }
         return (int) crc.getValue();
     }
 
-    private static void read(Path file, long offset, ByteBuffer into, int bytes) throws IOException {
+    private static void read(Path file, long offset, ByteBuffer into, int bytes)
+            throws IOException {
         int limit = into.limit();
         try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ)) {
             fill(in, offset, into.limit(into.position() + bytes));

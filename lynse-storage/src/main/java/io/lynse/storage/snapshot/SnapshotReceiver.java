@@ -22,6 +22,9 @@ import io.lynse.storage.entry.WriteId;
 import io.lynse.storage.log.LogCorruptedException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.WriteAheadLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,12 +33,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Another member's checkpoint on its way into a data directory whose engine goes on as it is. It is told the giver's list ({@link #begin}), takes
- * the pieces of what is {@link #missing}, looks at all of it ({@link #verify}), and then can be {@linkplain io.lynse.storage.LocalReplica#install installed}. There is
- * one at a time in a directory. For use by one thread at a time; the figures are for all.
+ * Another member's checkpoint on its way into a data directory whose engine goes on as it is. It is
+ * told the giver's list ({@link #begin}), takes the pieces of what is {@link #missing}, looks at
+ * all of it ({@link #verify}), and then can be {@linkplain io.lynse.storage.LocalReplica#install
+ * installed}. There is one at a time in a directory. For use by one thread at a time; the figures
+ * are for all.
  */
 public final class SnapshotReceiver implements AutoCloseable {
 
@@ -53,7 +57,11 @@ public final class SnapshotReceiver implements AutoCloseable {
      * @param availableBytes supplies the number of bytes that may be written
      * @param onClose called when this receiver is closed
      */
-    public SnapshotReceiver(DataDirectory directory, DatasetFormat format, LongSupplier availableBytes, Runnable onClose) {
+    public SnapshotReceiver(
+            DataDirectory directory,
+            DatasetFormat format,
+            LongSupplier availableBytes,
+            Runnable onClose) {
         this.directory = directory.path();
         this.format = format;
         this.availableBytes = availableBytes;
@@ -63,11 +71,18 @@ public final class SnapshotReceiver implements AutoCloseable {
     /** See {@link SnapshotInstaller}. */
     public static SnapshotInstaller installer(DataDirectory directory) {
         return new SnapshotInstaller(
-                directory.path(), List.of(CommitTracker.FILE_NAME, DirectoryLayout.CATALOG, DirectoryLayout.LOG, DirectoryLayout.COLLECTIONS), List.of(PinnedCheckpoint.FILE, RebuildMarker.FILE));
+                directory.path(),
+                List.of(
+                        CommitTracker.FILE_NAME,
+                        DirectoryLayout.CATALOG,
+                        DirectoryLayout.LOG,
+                        DirectoryLayout.COLLECTIONS),
+                List.of(PinnedCheckpoint.FILE, RebuildMarker.FILE));
     }
 
     /**
-     * Starts receiving the files of a manifest. Staged files that belong to it are verified and kept. Blocks. It may be called again with a different manifest.
+     * Starts receiving the files of a manifest. Staged files that belong to it are verified and
+     * kept. Blocks. It may be called again with a different manifest.
      *
      * @throws LynseException Unavailable if there is not enough disk space
      */
@@ -81,9 +96,14 @@ public final class SnapshotReceiver implements AutoCloseable {
         files = staged;
         long needed = staged.bytesTotal() - staged.bytesDone();
         if (needed > availableBytes.getAsLong()) {
-            throw new LynseException(new LynseError.Unavailable(
-                    "not enough disk space on this node to receive a snapshot: " + needed + " more bytes are needed, but " + availableBytes.getAsLong() + " are available",
-                    RETRY_AFTER));
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "not enough disk space on this node to receive a snapshot: "
+                                    + needed
+                                    + " more bytes are needed, but "
+                                    + availableBytes.getAsLong()
+                                    + " are available",
+                            RETRY_AFTER));
         }
     }
 
@@ -110,11 +130,13 @@ public final class SnapshotReceiver implements AutoCloseable {
     }
 
     /**
-     * Verifies all files and rows, as startup and a scrub would, and makes them durable. This can take a long time.
+     * Verifies all files and rows, as startup and a scrub would, and makes them durable. This can
+     * take a long time.
      *
      * @param cancelled cancels the verification when it returns true
      * @return the snapshot's contents, or null if the verification was cancelled
-     * @throws CorruptSnapshotException if an engine could not open all of the data. The staged files must then be discarded.
+     * @throws CorruptSnapshotException if an engine could not open all of the data. The staged
+     *     files must then be discarded.
      * @throws IllegalStateException if a file is incomplete
      */
     public @Nullable SnapshotContents verify(BooleanSupplier cancelled) {
@@ -123,29 +145,45 @@ public final class SnapshotReceiver implements AutoCloseable {
         try {
             SnapshotContents contents = contents(staged, cancelled);
             if (contents == null) return null;
-            CommitLsnFile.create(staged.files().resolve(CommitTracker.FILE_NAME), contents.applied()).close();
+            CommitLsnFile.create(
+                            staged.files().resolve(CommitTracker.FILE_NAME), contents.applied())
+                    .close();
             staged.sync();
             verified = contents;
             return contents;
-        } catch (LogCorruptedException | CorruptReplicaException | StorageOpenException corruption) {
-            throw new CorruptSnapshotException("the fetched snapshot is corrupt: " + corruption.getMessage(), corruption);
+        } catch (LogCorruptedException
+                | CorruptReplicaException
+                | StorageOpenException corruption) {
+            throw new CorruptSnapshotException(
+                    "the fetched snapshot is corrupt: " + corruption.getMessage(), corruption);
         }
     }
 
     private @Nullable SnapshotContents contents(IncomingFiles staged, BooleanSupplier cancelled) {
-        CatalogFile.Content catalog = new CatalogFile(staged.files().resolve(CheckpointFile.CATALOG), format).read();
+        CatalogFile.Content catalog =
+                new CatalogFile(staged.files().resolve(CheckpointFile.CATALOG), format).read();
         AppliedState state = catalog.state();
         if (!state.lsn().equals(staged.manifest().lsn())) {
-            throw new CorruptSnapshotException("the fetched catalog is at LSN " + state.lsn() + ", but the snapshot manifest is at LSN " + staged.manifest().lsn(), null);
+            throw new CorruptSnapshotException(
+                    "the fetched catalog is at LSN "
+                            + state.lsn()
+                            + ", but the snapshot manifest is at LSN "
+                            + staged.manifest().lsn(),
+                    null);
         }
         Path log = staged.files().resolve(DirectoryLayout.LOG);
         WriteAheadLog.completeCopy(log);
         SnapshotContents contents;
         try (var wal = WriteAheadLog.open(log, LogSettings.DEFAULT)) {
             LogReplay.verifyLogCoversCatalog(wal, state);
-            for (StoredCollection collection : state.catalog().storedCollections()) requireEntries(collection, catalog, wal.firstLsn());
+            for (StoredCollection collection : state.catalog().storedCollections()) {
+                requireEntries(collection, catalog, wal.firstLsn());
+            }
             var writes = new LinkedHashMap<WriteId, Lsn>();
-            catalog.applied().memory().results().forEach(each -> writes.put(each.writeId(), each.lsn()));
+            catalog.applied()
+                    .memory()
+                    .results()
+                    .forEach(each -> writes.put(each.writeId(), each.lsn()));
             contents = new SnapshotContents(wal.firstLsn(), wal.epochs(), state.lsn(), writes);
         }
         for (StoredCollection collection : state.catalog().storedCollections()) {
@@ -155,22 +193,44 @@ public final class SnapshotReceiver implements AutoCloseable {
         return cancelled.getAsBoolean() ? null : contents;
     }
 
-    private static void requireEntries(StoredCollection collection, CatalogFile.Content catalog, Lsn first) {
+    private static void requireEntries(
+            StoredCollection collection, CatalogFile.Content catalog, Lsn first) {
         CollectionId id = collection.id();
         Lsn flushedLsn = catalog.flushedLsns().getOrDefault(id, Lsn.NONE);
         Lsn covered = collection.covered(flushedLsn);
         if (covered.next().compareTo(first) < 0) {
-            throw new CorruptSnapshotException("the fetched files of collection " + id + " end at LSN " + covered + ", but the log starts at LSN " + first, null);
+            throw new CorruptSnapshotException(
+                    "the fetched files of collection "
+                            + id
+                            + " end at LSN "
+                            + covered
+                            + ", but the log starts at LSN "
+                            + first,
+                    null);
         }
     }
 
-    private void check(StoredCollection collection, CatalogFile.Content catalog, IncomingFiles staged, BooleanSupplier cancelled) {
+    private void check(
+            StoredCollection collection,
+            CatalogFile.Content catalog,
+            IncomingFiles staged,
+            BooleanSupplier cancelled) {
         CollectionId id = collection.id();
         Path path = staged.files().resolve(DirectoryLayout.COLLECTIONS).resolve(id.toString());
         try {
-            format.verifyFolder(path, catalog.state().catalog(), id, catalog.flushedLsns().getOrDefault(id, Lsn.NONE), cancelled);
+            format.verifyFolder(
+                    path,
+                    catalog.state().catalog(),
+                    id,
+                    catalog.flushedLsns().getOrDefault(id, Lsn.NONE),
+                    cancelled);
         } catch (IOException | RuntimeException corruption) {
-            throw new CorruptSnapshotException("the fetched files of collection " + id + " are corrupt: " + corruption.getMessage(), corruption);
+            throw new CorruptSnapshotException(
+                    "the fetched files of collection "
+                            + id
+                            + " are corrupt: "
+                            + corruption.getMessage(),
+                    corruption);
         }
     }
 
@@ -189,7 +249,8 @@ public final class SnapshotReceiver implements AutoCloseable {
     public void discard() {
         if (finished) return;
         IncomingFiles staged = files;
-        new IncomingFiles(directory, staged == null ? CheckpointManifest.EMPTY : staged.manifest()).discard();
+        new IncomingFiles(directory, staged == null ? CheckpointManifest.EMPTY : staged.manifest())
+                .discard();
         close();
     }
 
@@ -206,7 +267,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     private IncomingFiles requireStarted() {
         requireOpen();
         IncomingFiles current = files;
-        if (current == null) throw new IllegalStateException("no snapshot transfer has been started");
+        if (current == null) {
+            throw new IllegalStateException("no snapshot transfer has been started");
+        }
         return current;
     }
 

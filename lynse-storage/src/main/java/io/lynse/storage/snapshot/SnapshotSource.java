@@ -9,10 +9,12 @@ import io.lynse.storage.dataset.DatasetFiles;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.log.WriteAheadLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** Takes checkpoints of one store and leases them to the replicas that copy them. Thread-safe. */
 public final class SnapshotSource {
@@ -24,7 +26,11 @@ public final class SnapshotSource {
     private final DatasetFiles files;
     private final WriteAheadLog wal;
 
-    public SnapshotSource(DataDirectory directory, Checkpoints checkpoints, DatasetFiles files, WriteAheadLog wal) {
+    public SnapshotSource(
+            DataDirectory directory,
+            Checkpoints checkpoints,
+            DatasetFiles files,
+            WriteAheadLog wal) {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.files = files;
@@ -35,7 +41,8 @@ public final class SnapshotSource {
      * Takes a checkpoint and leases it to another node as a snapshot.
      *
      * @param owner a human-readable name of the receiving node
-     * @throws LynseException Unavailable if the disk is full, or if a collection is unavailable and the snapshot would be incomplete
+     * @throws LynseException Unavailable if the disk is full, or if a collection is unavailable and
+     *     the snapshot would be incomplete
      */
     public SnapshotLease lease(String owner) {
         if (checkpoints.isDiskExhausted()) throw unavailable("the disk is full");
@@ -51,8 +58,11 @@ public final class SnapshotSource {
         }
     }
 
-    private boolean pin(String owner, Applier.Image image, AtomicReference<@Nullable SnapshotLease> taken) {
-        RetainedCheckpoint held = RetainedCheckpoint.retain(image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
+    private boolean pin(
+            String owner, Applier.Image image, AtomicReference<@Nullable SnapshotLease> taken) {
+        RetainedCheckpoint held =
+                RetainedCheckpoint.retain(
+                        image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
         if (held == null) return false;
         var checkpoint = new SnapshotLease(directory, held, checkpoints::removeLease);
         taken.set(checkpoint);
@@ -71,6 +81,8 @@ public final class SnapshotSource {
     }
 
     private static LynseException unavailable(String reason) {
-        return new LynseException(new LynseError.Unavailable("this node cannot provide a snapshot: " + reason, RETRY_AFTER));
+        return new LynseException(
+                new LynseError.Unavailable(
+                        "this node cannot provide a snapshot: " + reason, RETRY_AFTER));
     }
 }

@@ -1,4 +1,7 @@
-/** Snapshot transfer: the manifest of a checkpoint, staging of incoming files, and their atomic installation. README.md describes the protocol. */
+/**
+ * Snapshot transfer: the manifest of a checkpoint, staging of incoming files, and their atomic
+ * installation. README.md describes the protocol.
+ */
 @NullMarked
 package io.lynse.storage.snapshot;
 

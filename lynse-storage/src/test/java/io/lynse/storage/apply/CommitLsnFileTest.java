@@ -3,16 +3,17 @@ package io.lynse.storage.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.cluster.Lsn;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 class CommitLsnFileTest {
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     @Test
     void reopenReturnsHighestCommittedLsn() throws IOException {

@@ -2,10 +2,11 @@ package io.lynse.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 class QueueBudgetTest {
 
@@ -36,13 +37,15 @@ class QueueBudgetTest {
     @Test
     void waiterAcquiresReleasedCapacity() throws Exception {
         assertThat(budget.acquire(100 * KIB, NO_WAIT)).isTrue();
-        CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
-            try {
-                return budget.acquire(100 * KIB, LONG_WAIT);
-            } catch (InterruptedException interrupted) {
-                return false;
-            }
-        });
+        CompletableFuture<Boolean> waiting =
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return budget.acquire(100 * KIB, LONG_WAIT);
+                            } catch (InterruptedException interrupted) {
+                                return false;
+                            }
+                        });
         budget.release(100 * KIB);
         assertThat(waiting.get()).isTrue();
     }
@@ -50,18 +53,23 @@ class QueueBudgetTest {
     @Test
     void largeEntryIsNotStarved() throws Exception {
         assertThat(budget.acquire(50 * KIB, NO_WAIT)).isTrue();
-        CompletableFuture<Boolean> large = CompletableFuture.supplyAsync(() -> {
-            try {
-                return budget.acquire(500 * KIB, LONG_WAIT);
-            } catch (InterruptedException interrupted) {
-                return false;
-            }
-        });
-        Awaitility.await().atMost(LONG_WAIT).until(() -> {
-            boolean overtook = budget.acquire(KIB, NO_WAIT);
-            if (overtook) budget.release(KIB);
-            return !overtook;
-        });
+        CompletableFuture<Boolean> large =
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return budget.acquire(500 * KIB, LONG_WAIT);
+                            } catch (InterruptedException interrupted) {
+                                return false;
+                            }
+                        });
+        Awaitility.await()
+                .atMost(LONG_WAIT)
+                .until(
+                        () -> {
+                            boolean overtook = budget.acquire(KIB, NO_WAIT);
+                            if (overtook) budget.release(KIB);
+                            return !overtook;
+                        });
         budget.release(50 * KIB);
         assertThat(large.get()).isTrue();
     }

@@ -12,17 +12,20 @@ import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.Operation;
 import io.lynse.storage.entry.WriteId;
-import java.util.List;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
 
 class DeduplicationTableTest {
 
     private static final WriteId A = new WriteId(1, 1);
     private static final WriteId B = new WriteId(2, 2);
 
-    private final DeduplicationTable table = new DeduplicationTable(DeduplicationTable.Image.EMPTY, 10);
+    private final DeduplicationTable table =
+            new DeduplicationTable(DeduplicationTable.Image.EMPTY, 10);
 
     @Test
     void keepsResultForAWindowOfLsns() {
@@ -94,36 +97,59 @@ class DeduplicationTableTest {
         DecodedEntry named = new DecodedEntry(rows(ids), A, 0);
         CachedResult written = CachedResult.of(lsn(1), named, new ApplyResult.RowsWritten(ids));
         assertThat(written.outcome()).isEqualTo(new CachedResult.RowsWritten());
-        assertThat(written.resultFor(named, _ -> Optional.empty())).isEqualTo(new ApplyResult(lsn(1), new ApplyResult.RowsWritten(ids)));
+        assertThat(written.resultFor(named, _ -> Optional.empty()))
+                .isEqualTo(new ApplyResult(lsn(1), new ApplyResult.RowsWritten(ids)));
 
         DecodedEntry unnamed = new DecodedEntry(rows(null), A, 0);
-        CachedResult generated = CachedResult.of(lsn(1), unnamed, new ApplyResult.RowsWritten(Ids.range(7, 2)));
-        assertThat(generated.resultFor(unnamed, _ -> Optional.empty()).result()).isEqualTo(new ApplyResult.RowsWritten(Ids.range(7, 2)));
+        CachedResult generated =
+                CachedResult.of(lsn(1), unnamed, new ApplyResult.RowsWritten(Ids.range(7, 2)));
+        assertThat(generated.resultFor(unnamed, _ -> Optional.empty()).result())
+                .isEqualTo(new ApplyResult.RowsWritten(Ids.range(7, 2)));
 
         var rejected = new ApplyResult.Rejected(LynseError.invalid("ids", "x".repeat(100_000)));
-        assertThat(CachedResult.of(lsn(1), named, rejected).outcome()).isInstanceOfSatisfying(
-                Rejected.class, outcome -> assertThat(outcome.error().message()).hasSize(CachedResult.ERROR_CHARACTERS_MAX).startsWith("xx").endsWith("x…"));
+        assertThat(CachedResult.of(lsn(1), named, rejected).outcome())
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        outcome ->
+                                assertThat(outcome.error().message())
+                                        .hasSize(CachedResult.ERROR_CHARACTERS_MAX)
+                                        .startsWith("xx")
+                                        .endsWith("x…"));
     }
 
     @Test
     void rejectsKeyReusedForAnotherRequest() {
         DecodedEntry first = new DecodedEntry(rows(Ids.of(1, 2)), A, 77);
-        CachedResult written = CachedResult.of(lsn(1), first, new ApplyResult.RowsWritten(Ids.of(1, 2)));
-        assertThat(written.resultFor(first, _ -> Optional.empty()).result()).isInstanceOf(ApplyResult.RowsWritten.class);
-        ApplyResult other = written.resultFor(new DecodedEntry(first.entry(), A, 78), _ -> Optional.empty());
-        assertThat(other.result()).isInstanceOfSatisfying(
-                ApplyResult.Rejected.class, outcome -> assertThat(outcome.error().message()).contains("used for another request"));
+        CachedResult written =
+                CachedResult.of(lsn(1), first, new ApplyResult.RowsWritten(Ids.of(1, 2)));
+        assertThat(written.resultFor(first, _ -> Optional.empty()).result())
+                .isInstanceOf(ApplyResult.RowsWritten.class);
+        ApplyResult other =
+                written.resultFor(new DecodedEntry(first.entry(), A, 78), _ -> Optional.empty());
+        assertThat(other.result())
+                .isInstanceOfSatisfying(
+                        ApplyResult.Rejected.class,
+                        outcome ->
+                                assertThat(outcome.error().message())
+                                        .contains("used for another request"));
     }
 
     @Test
     void everyOutcomeRoundTripsThroughCodec() throws LynseException {
-        List<CachedResult.Outcome> all = List.of(
-                new CachedResult.RowsWritten(), new CachedResult.RowsGenerated(new Ids.Range(3, 4)), new CachedResult.RowsMarked(),
-                new CachedResult.RowsCompacted(0), new CachedResult.DatabaseChanged(), new CachedResult.CollectionChanged(new CollectionId(5)),
-                new Rejected(LynseError.invalid("ids", "no")), new CachedResult.Unresolved());
+        List<CachedResult.Outcome> all =
+                List.of(
+                        new CachedResult.RowsWritten(),
+                        new CachedResult.RowsGenerated(new Ids.Range(3, 4)),
+                        new CachedResult.RowsMarked(),
+                        new CachedResult.RowsCompacted(0),
+                        new CachedResult.DatabaseChanged(),
+                        new CachedResult.CollectionChanged(new CollectionId(5)),
+                        new Rejected(LynseError.invalid("ids", "no")),
+                        new CachedResult.Unresolved());
         for (CachedResult.Outcome outcome : all) {
             var cached = new CachedResult(A, lsn(8), 9, outcome);
-            assertThat(CachedResultCodec.decode(CachedResultCodec.encode(cached))).isEqualTo(cached);
+            assertThat(CachedResultCodec.decode(CachedResultCodec.encode(cached)))
+                    .isEqualTo(cached);
         }
     }
 

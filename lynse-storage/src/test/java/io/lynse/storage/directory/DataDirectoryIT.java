@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.cluster.NodeId;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,13 +15,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryIT {
 
-    @TempDir
-    Path temporary;
+    @TempDir Path temporary;
 
     @Test
     void createsDirectoryAndKeepsNodeId() throws IOException {
@@ -26,7 +27,8 @@ class DataDirectoryIT {
         try (DataDirectory directory = DataDirectory.open(path)) {
             id = directory.nodeId();
             assertThat(directory.path()).isEqualTo(path).isDirectory();
-            assertThat(Files.readString(directory.resolve("node.id"))).matches(id.value() + " [0-9a-f]{8}\n");
+            assertThat(Files.readString(directory.resolve("node.id")))
+                    .matches(id.value() + " [0-9a-f]{8}\n");
             assertThat(path.resolve("node.id.tmp")).doesNotExist();
         }
         try (DataDirectory directory = DataDirectory.open(path)) {
@@ -41,7 +43,8 @@ class DataDirectoryIT {
     void adoptingCopyAssignsNewIdOnce() throws IOException {
         Path original = temporary.resolve("original");
         NodeId id = openAndGetId(original);
-        Files.writeString(Files.createDirectory(original.resolve("metadata")).resolve("log"), "votes");
+        Files.writeString(
+                Files.createDirectory(original.resolve("metadata")).resolve("log"), "votes");
         Path copy = copyDirectory(original, "copy");
 
         assertThat(DataDirectory.adoptCopy(copy, "metadata")).contains(id);
@@ -53,13 +56,18 @@ class DataDirectoryIT {
         }
         NodeId own = openAndGetId(copy);
         assertThat(own).isNotEqualTo(id);
-        assertThat(DataDirectory.adoptCopy(copy, "a restart with the same option changes nothing")).as("the wish stands among the node's flags").isEmpty();
+        assertThat(DataDirectory.adoptCopy(copy, "a restart with the same option changes nothing"))
+                .as("the wish stands among the node's flags")
+                .isEmpty();
         assertThat(openAndGetId(copy)).isEqualTo(own);
-        assertThat(DataDirectory.adoptCopy(copyDirectory(copy, "copy of the copy"), "metadata")).contains(own);
+        assertThat(DataDirectory.adoptCopy(copyDirectory(copy, "copy of the copy"), "metadata"))
+                .contains(own);
         assertThat(DataDirectory.adoptCopy(temporary.resolve("new"), "metadata")).isEmpty();
     }
 
-    /** Otherwise, the second start would replace the node's id and rename its metadata directory. */
+    /**
+     * Otherwise, the second start would replace the node's id and rename its metadata directory.
+     */
     @Test
     void newDirectoryKeepsIdWhenAdoptIsRepeated() {
         Path own = temporary.resolve("own");
@@ -92,7 +100,12 @@ class DataDirectoryIT {
     private Path copyDirectory(Path from, String name) throws IOException {
         Path to = temporary.resolve(name);
         try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        to.resolve(from.relativize(file)),
+                        StandardCopyOption.COPY_ATTRIBUTES);
+            }
         }
         return to;
     }
@@ -111,24 +124,32 @@ class DataDirectoryIT {
 
     @Test
     void rejectsOpenWhileAnotherProcessHoldsLock() throws Exception {
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        LockHolder.class.getName(),
-                        temporary.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process other =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-cp",
+                                System.getProperty(
+                                        "surefire.test.class.path",
+                                        System.getProperty("java.class.path")),
+                                LockHolder.class.getName(),
+                                temporary.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
         try {
             assertThat(other.inputReader().readLine()).isEqualTo("held");
             assertThatThrownBy(() -> DataDirectory.open(temporary))
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessage("the data directory " + temporary + " is in use by another process; stop that process or specify another directory");
+                    .hasMessage(
+                            "the data directory "
+                                    + temporary
+                                    + " is in use by another process; stop that process or specify"
+                                    + " another directory");
         } finally {
             other.destroyForcibly();
         }
         assertThat(other.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        DataDirectory.open(temporary).close(); // The lock ended with its process, although the file remains.
+        // The lock ended with its process, although the file remains.
+        DataDirectory.open(temporary).close();
         assertThat(temporary.resolve("lynse.lock")).exists();
     }
 
@@ -185,9 +206,13 @@ class DataDirectoryIT {
     void rejectsCorruptIdFile() throws IOException {
         DataDirectory.open(temporary).close();
         Files.write(temporary.resolve("node.id"), new byte[] {0, 1, 2});
-        assertThatThrownBy(() -> DataDirectory.open(temporary)).isInstanceOf(DataDirectoryException.class).hasMessageContaining("node.id");
+        assertThatThrownBy(() -> DataDirectory.open(temporary))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("node.id");
         Files.write(temporary.resolve("node.id"), new byte[0]);
-        assertThatThrownBy(() -> DataDirectory.open(temporary)).isInstanceOf(DataDirectoryException.class).hasMessageContaining("node.id");
+        assertThatThrownBy(() -> DataDirectory.open(temporary))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("node.id");
     }
 
     @Test
@@ -196,12 +221,17 @@ class DataDirectoryIT {
         assertThat(AtomicFile.read(file)).isEmpty();
         AtomicFile.write(file, "a longer content".getBytes(StandardCharsets.UTF_8));
         AtomicFile.write(file, "short".getBytes(StandardCharsets.UTF_8));
-        assertThat(AtomicFile.read(file)).hasValueSatisfying(content -> assertThat(content).asString().isEqualTo("short"));
+        assertThat(AtomicFile.read(file))
+                .hasValueSatisfying(content -> assertThat(content).asString().isEqualTo("short"));
         assertThat(temporary).isDirectoryNotContaining("glob:**.tmp");
-        assertThatThrownBy(() -> AtomicFile.write(temporary.resolve("missing/file"), new byte[1])).hasMessageContaining("missing/file");
+        assertThatThrownBy(() -> AtomicFile.write(temporary.resolve("missing/file"), new byte[1]))
+                .hasMessageContaining("missing/file");
     }
 
-    /** A single wrong digit would change the node's identity, and the JDK's UUID parser also accepts truncated ids. */
+    /**
+     * A single wrong digit would change the node's identity, and the JDK's UUID parser also accepts
+     * truncated ids.
+     */
     @Test
     void corruptIdFileNeverYieldsDifferentId() throws IOException {
         String written;
@@ -215,7 +245,8 @@ class DataDirectoryIT {
             byte[] flipped = written.getBytes(StandardCharsets.UTF_8);
             flipped[at] ^= 1;
             assertSameIdOrRejected(id, file, flipped);
-            assertSameIdOrRejected(id, file, written.substring(0, at).getBytes(StandardCharsets.UTF_8));
+            assertSameIdOrRejected(
+                    id, file, written.substring(0, at).getBytes(StandardCharsets.UTF_8));
         }
         Files.writeString(file, id.value() + "\n"); // The legacy format has no checksum.
         try (DataDirectory directory = DataDirectory.open(temporary)) {

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.disk.FaultyDisk;
+
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -13,10 +19,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for tests of a log on a disk that can be made to fail, fill up or stall. */
 abstract class FaultyDiskLogFixture {
@@ -42,18 +44,24 @@ abstract class FaultyDiskLogFixture {
         log.close();
     }
 
-    /** Trims on a separate thread, so that the test fails instead of hanging if the trim waits for disk space. */
+    /**
+     * Trims on a separate thread, so that the test fails instead of hanging if the trim waits for
+     * disk space.
+     */
     void trimTo(long lsn) {
-        CompletableFuture<Void> trim = CompletableFuture.runAsync(() -> log.retention().trimTo(new Lsn(lsn), RetentionLimits.DEFAULT));
+        CompletableFuture<Void> trim =
+                CompletableFuture.runAsync(
+                        () -> log.retention().trimTo(new Lsn(lsn), RetentionLimits.DEFAULT));
         Awaitility.await().until(trim::isDone);
         trim.join();
     }
 
     void beforeNextOpen(Runnable task) {
         var done = new AtomicBoolean();
-        disk.beforeOpen(() -> {
-            if (done.compareAndSet(false, true)) task.run();
-        });
+        disk.beforeOpen(
+                () -> {
+                    if (done.compareAndSet(false, true)) task.run();
+                });
     }
 
     Lsn append(Epoch epoch, int bytes) {
@@ -68,7 +76,9 @@ abstract class FaultyDiskLogFixture {
 
     static List<LogEntry> drain(LogReader reader) {
         var all = new ArrayList<LogEntry>();
-        for (@Nullable LogEntry entry = reader.next(); entry != null; entry = reader.next()) all.add(entry);
+        for (@Nullable LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
+            all.add(entry);
+        }
         return all;
     }
 
@@ -84,7 +94,8 @@ abstract class FaultyDiskLogFixture {
     static WriteAheadLog open(FaultyDisk disk, LogSettings settings) {
         try {
             var ids = new Random(disk.changeCount());
-            return WriteAheadLog.open(new FaultyLogDisk(disk), settings, Runnable::run, ids::nextLong);
+            return WriteAheadLog.open(
+                    new FaultyLogDisk(disk), settings, Runnable::run, ids::nextLong);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }

@@ -1,6 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.testkit.disk.FaultyDisk;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

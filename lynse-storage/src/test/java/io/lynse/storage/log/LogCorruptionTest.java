@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.disk.FaultyDisk;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that corruption of durable data is reported, and is never mistaken for a torn tail or read as valid data. */
+/**
+ * Checks that corruption of durable data is reported, and is never mistaken for a torn tail or read
+ * as valid data.
+ */
 class LogCorruptionTest {
 
     static LongStream seeds() {
@@ -35,15 +40,24 @@ class LogCorruptionTest {
             disk.shorten(file, random.nextInt(bytes));
         } else {
             // Half of the bit flips hit the last entries.
-            String last = files.stream().filter(name -> name.endsWith(".wal")).reduce((a, b) -> b).orElseThrow();
-            if (random.nextBoolean()) disk.flip(last, random.nextInt(1_200), 1 << random.nextInt(8));
-            else disk.flip(file, random.nextInt(bytes), 1 << random.nextInt(8));
+            String last =
+                    files.stream()
+                            .filter(name -> name.endsWith(".wal"))
+                            .reduce((a, b) -> b)
+                            .orElseThrow();
+            if (random.nextBoolean()) {
+                disk.flip(last, random.nextInt(1_200), 1 << random.nextInt(8));
+            } else {
+                disk.flip(file, random.nextInt(bytes), 1 << random.nextInt(8));
+            }
         }
         try (WriteAheadLog log = open(disk)) {
             model.check(log);
         } catch (LogCorruptedException corruption) {
             assertThat(corruption.file()).startsWith("/log/");
-            assertThat(corruption).hasMessageContaining(corruption.file()).hasMessageContaining("at byte " + corruption.offset());
+            assertThat(corruption)
+                    .hasMessageContaining(corruption.file())
+                    .hasMessageContaining("at byte " + corruption.offset());
         }
     }
 
@@ -53,13 +67,20 @@ class LogCorruptionTest {
         try (WriteAheadLog log = open(disk)) {
             for (int i = 0; i < 3; i++) append(log, 100);
         }
-        disk.flip(SegmentFiles.name(1), SegmentHeader.BYTES + 2 * Frame.sizeFor(100) + Frame.HEADER_BYTES + 50, 1);
+        disk.flip(
+                SegmentFiles.name(1),
+                SegmentHeader.BYTES + 2 * Frame.sizeFor(100) + Frame.HEADER_BYTES + 50,
+                1);
 
-        assertThatThrownBy(() -> open(disk)).isInstanceOfSatisfying(LogCorruptedException.class, corruption -> {
-            assertThat(corruption.lsn()).isEqualTo(new Lsn(3));
-            assertThat(corruption.offset()).isEqualTo(SegmentHeader.BYTES + 2L * Frame.sizeFor(100));
-            assertThat(corruption.file()).isEqualTo("/log/0000000001.wal");
-        });
+        assertThatThrownBy(() -> open(disk))
+                .isInstanceOfSatisfying(
+                        LogCorruptedException.class,
+                        corruption -> {
+                            assertThat(corruption.lsn()).isEqualTo(new Lsn(3));
+                            assertThat(corruption.offset())
+                                    .isEqualTo(SegmentHeader.BYTES + 2L * Frame.sizeFor(100));
+                            assertThat(corruption.file()).isEqualTo("/log/0000000001.wal");
+                        });
     }
 
     @Test
@@ -81,7 +102,8 @@ class LogCorruptionTest {
         try (WriteAheadLog log = open(disk)) {
             for (int i = 0; i < 3; i++) append(log, 100);
             log.sync(new Lsn(3)).join();
-            for (int i = 0; i < 3; i++) append(log, 100); // Entries 4 to 6 are written but never confirmed.
+            // Entries 4 to 6 are written but never confirmed.
+            for (int i = 0; i < 3; i++) append(log, 100);
         }
         FaultyDisk crashed = withoutMarker(disk, 6, 100);
         crashed.flip(SegmentFiles.name(1), SegmentHeader.BYTES + 3 * Frame.sizeFor(100) + 10, 1);
@@ -89,7 +111,9 @@ class LogCorruptionTest {
         FaultyDisk killed;
         try (WriteAheadLog log = open(crashed)) {
             assertThat(log.lastLsn()).isEqualTo(new Lsn(3));
-            append(log, 100); // Same length as the truncated entry, so 5 and 6 would follow it if they had not been zeroed.
+            // Same length as the truncated entry, so 5 and 6 would follow it if they had not been
+            // zeroed.
+            append(log, 100);
             log.sync(new Lsn(4)).join();
             killed = crashed.afterKill(); // Crash before a marker overwrites the start of entry 5.
         }
@@ -103,7 +127,9 @@ class LogCorruptionTest {
         var model = new LogModel();
         FaultyDisk disk = diskWithLog(model, new Random(1));
         disk.delete(SegmentFiles.name(2));
-        assertThatThrownBy(() -> open(disk)).isInstanceOf(LogCorruptedException.class).hasMessageContaining("/log/0000000002.wal");
+        assertThatThrownBy(() -> open(disk))
+                .isInstanceOf(LogCorruptedException.class)
+                .hasMessageContaining("/log/0000000002.wal");
     }
 
     @Test
@@ -117,7 +143,12 @@ class LogCorruptionTest {
             assertThat(first.value()).isBetween(2L, 30L);
             assertThat(log.lastLsn()).isEqualTo(new Lsn(40));
             try (LogReader reader = log.read(first)) {
-                for (long lsn = first.value(); lsn <= 40; lsn++) assertThat(reader.next()).isNotNull().extracting(LogEntry::lsn).isEqualTo(new Lsn(lsn));
+                for (long lsn = first.value(); lsn <= 40; lsn++) {
+                    assertThat(reader.next())
+                            .isNotNull()
+                            .extracting(LogEntry::lsn)
+                            .isEqualTo(new Lsn(lsn));
+                }
             }
         }
         try (WriteAheadLog log = open(disk)) {
@@ -129,7 +160,8 @@ class LogCorruptionTest {
     void rejectsHeaderWithInvalidLength() {
         var entry = new Frame.EntryHeader(1, 1, 1, 1, 5);
         ByteBuffer bytes = ByteBuffer.allocate(64).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-        new Frame(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42); // The header CRC is valid.
+        // The header CRC is valid.
+        new Frame(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42);
         assertThat(Frame.read(bytes, 0, 42)).isNull();
         new Frame(entry, 0, true, 0, -1, 0).write(bytes, 0, 42);
         assertThat(Frame.read(bytes, 0, 42)).isNull();
@@ -138,7 +170,10 @@ class LogCorruptionTest {
         assertThat(Frame.read(bytes, 0, 43)).as("a frame of another segment").isNull();
     }
 
-    /** A payload that contains the bytes of a frame must not be mistaken for one when recovery scans the tail. */
+    /**
+     * A payload that contains the bytes of a frame must not be mistaken for one when recovery scans
+     * the tail.
+     */
     @Test
     void payloadCannotForgeMarker() throws IOException {
         var disk = new FaultyDisk();
@@ -146,7 +181,8 @@ class LogCorruptionTest {
             append(log, 10);
             log.sync(new Lsn(1)).join();
             ByteBuffer forged = ByteBuffer.allocate(64).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-            new Frame(new Frame.EntryHeader(9, 1, 1, 1, 0), 0, true, 9, 0, 0).write(forged, 0, 0x0123456789L);
+            new Frame(new Frame.EntryHeader(9, 1, 1, 1, 0), 0, true, 9, 0, 0)
+                    .write(forged, 0, 0x0123456789L);
             Lsn _ = log.append(new Epoch(1), 1, 1, forged);
         }
         FaultyDisk crashed = withoutMarker(disk, 2, 10, 64);
@@ -171,11 +207,16 @@ class LogCorruptionTest {
         return disk;
     }
 
-    /** Returns the disk as if the process had crashed before writing the final marker after entries of the given sizes. */
+    /**
+     * Returns the disk as if the process had crashed before writing the final marker after entries
+     * of the given sizes.
+     */
     private static FaultyDisk withoutMarker(FaultyDisk disk, int entries, int... payloadBytes) {
         FaultyDisk crashed = disk.afterKill();
         int end = SegmentHeader.BYTES;
-        for (int i = 0; i < entries; i++) end += Frame.sizeFor(payloadBytes[Math.min(i, payloadBytes.length - 1)]);
+        for (int i = 0; i < entries; i++) {
+            end += Frame.sizeFor(payloadBytes[Math.min(i, payloadBytes.length - 1)]);
+        }
         for (int i = 0; i < Frame.HEADER_BYTES; i++) {
             byte current = crashed.bytes(SegmentFiles.name(1))[end + i];
             crashed.flip(SegmentFiles.name(1), end + i, current);
@@ -193,6 +234,11 @@ class LogCorruptionTest {
 
     private static WriteAheadLog open(FaultyDisk disk, long needed) throws IOException {
         var ids = new Random(disk.changeCount() + 7);
-        return WriteAheadLog.open(new FaultyLogDisk(disk), LogScenario.SMALL, Runnable::run, ids::nextLong, new Lsn(needed));
+        return WriteAheadLog.open(
+                new FaultyLogDisk(disk),
+                LogScenario.SMALL,
+                Runnable::run,
+                ids::nextLong,
+                new Lsn(needed));
     }
 }

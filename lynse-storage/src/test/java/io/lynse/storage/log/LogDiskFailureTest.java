@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.disk.FaultyDisk;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,8 +20,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
 
 /** Tests the log and its callers when the disk is full, slow or failing. */
 class LogDiskFailureTest extends FaultyDiskLogFixture {
@@ -61,7 +63,8 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
         disk.setFull(true);
-        for (int i = 0; i < 15; i++) append(ONE, 200); // One segment's worth, which overflows the partly filled current segment.
+        // One segment's worth, which overflows the partly filled current segment.
+        for (int i = 0; i < 15; i++) append(ONE, 200);
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         trimTo(150);
@@ -79,7 +82,8 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         for (int i = 0; i < 200; i++) append(ONE, 200);
         log.sync(new Lsn(200)).join();
         disk.setFull(true);
-        for (int i = 0; i < 15; i++) append(ONE, 200); // No sync is requested, so the trim wakes the log thread.
+        // No sync is requested, so the trim wakes the log thread.
+        for (int i = 0; i < 15; i++) append(ONE, 200);
         trimTo(150);
         assertThat(log.firstLsn().value()).isBetween(100L, 150L);
         assertThat(log.sync(log.lastLsn()).join()).isEqualTo(new Lsn(215));
@@ -96,7 +100,9 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         trimTo(16);
         assertThat(log.firstLsn()).isEqualTo(new Lsn(1));
         try (WriteAheadLog recovered = open(disk.afterKill())) {
-            assertThat(recovered.lastLsn()).as("deleting the last segment would lose the LSN sequence").isEqualTo(new Lsn(15));
+            assertThat(recovered.lastLsn())
+                    .as("deleting the last segment would lose the LSN sequence")
+                    .isEqualTo(new Lsn(15));
         }
         disk.setFull(false);
         log.sync(new Lsn(16)).join();
@@ -113,7 +119,9 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         CompletableFuture<Lsn> sync = log.sync(log.lastLsn());
         Awaitility.await().until(log::isStalled);
         log.close();
-        assertThatThrownBy(sync::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
+        assertThatThrownBy(sync::join)
+                .isInstanceOf(CompletionException.class)
+                .hasCauseInstanceOf(LogFailedException.class);
         disk.setFull(false);
         restart();
         assertThat(entries(1)).hasSizeGreaterThanOrEqualTo(1);
@@ -123,14 +131,19 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
     void appendersBlockWhenDiskFallsBehind() throws Exception {
         var tight = new LogSettings(4 << 10, 256, 2 << 10, LogScenario.SMALL.markerDelay());
         var separateDisk = new FaultyDisk();
-        try (WriteAheadLog small = open(separateDisk, tight); var writers = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (WriteAheadLog small = open(separateDisk, tight);
+                var writers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Lsn>> last = new ArrayList<>();
             for (int writer = 0; writer < 8; writer++) {
-                last.add(writers.submit(() -> {
-                    Lsn lsn = Lsn.NONE;
-                    for (int i = 0; i < 50; i++) lsn = small.append(ONE, 1, 1, ByteBuffer.allocate(3_000));
-                    return small.sync(lsn).join();
-                }));
+                last.add(
+                        writers.submit(
+                                () -> {
+                                    Lsn lsn = Lsn.NONE;
+                                    for (int i = 0; i < 50; i++) {
+                                        lsn = small.append(ONE, 1, 1, ByteBuffer.allocate(3_000));
+                                    }
+                                    return small.sync(lsn).join();
+                                }));
             }
             for (Future<Lsn> done : last) assertThat(done.get()).isNotNull();
             assertThat(small.durableLsn()).isEqualTo(new Lsn(400));
@@ -147,12 +160,20 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         Lsn inDoubt = append(ONE, 1);
         disk.failNextSync();
         CompletableFuture<Lsn> sync = log.sync(inDoubt);
-        assertThatThrownBy(sync::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
-        // The disk would work again, but the log must not use it: the data of the failed fsync may be lost.
-        assertThatThrownBy(() -> append(ONE, 1)).isInstanceOf(LogFailedException.class).hasMessageContaining("the disk reported an error");
-        // The sync fails through its future. Throwing would signal a rejection, but the entry was already appended.
+        assertThatThrownBy(sync::join)
+                .isInstanceOf(CompletionException.class)
+                .hasCauseInstanceOf(LogFailedException.class);
+        // The disk would work again, but the log must not use it: the data of the failed fsync may
+        // be lost.
+        assertThatThrownBy(() -> append(ONE, 1))
+                .isInstanceOf(LogFailedException.class)
+                .hasMessageContaining("the disk reported an error");
+        // The sync fails through its future. Throwing would signal a rejection, but the entry was
+        // already appended.
         assertThat(log.sync(inDoubt)).isCompletedExceptionally();
-        assertThatThrownBy(log.sync(inDoubt)::join).isInstanceOf(CompletionException.class).hasCauseInstanceOf(LogFailedException.class);
+        assertThatThrownBy(log.sync(inDoubt)::join)
+                .isInstanceOf(CompletionException.class)
+                .hasCauseInstanceOf(LogFailedException.class);
         assertThatThrownBy(() -> log.truncateFrom(inDoubt)).isInstanceOf(LogFailedException.class);
         assertThat(log.durableLsn()).isEqualTo(new Lsn(1));
     }
@@ -168,7 +189,8 @@ class LogDiskFailureTest extends FaultyDiskLogFixture {
         try (WriteAheadLog started = open(recovered)) {
             assertThat(started.durableLsn()).isEqualTo(new Lsn(2));
             for (int seed = 0; seed < 20; seed++) {
-                try (WriteAheadLog afterPowerCut = open(recovered.afterPowerCut(new Random(seed)))) {
+                try (WriteAheadLog afterPowerCut =
+                        open(recovered.afterPowerCut(new Random(seed)))) {
                     assertThat(afterPowerCut.lastLsn()).isEqualTo(new Lsn(2));
                 }
             }

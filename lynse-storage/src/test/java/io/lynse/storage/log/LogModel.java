@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** A reference model of the log, stored as a list. */
 final class LogModel {
@@ -51,9 +53,11 @@ final class LogModel {
     }
 
     /**
-     * Asserts that the log is a prefix of the model and includes every confirmed entry, then shortens the model to match.
+     * Asserts that the log is a prefix of the model and includes every confirmed entry, then
+     * shortens the model to match.
      *
-     * @param truncating the first entry of a truncation or reset that the crash interrupted, or null if there was none
+     * @param truncating the first entry of a truncation or reset that the crash interrupted, or
+     *     null if there was none
      */
     void adoptAfterCrash(WriteAheadLog log, @Nullable Long truncating) {
         long found = log.lastLsn().value();
@@ -69,11 +73,18 @@ final class LogModel {
     private void checkContent(WriteAheadLog log) {
         long first = log.firstLsn().value();
         var epochs = new TreeMap<Long, Long>();
-        for (long lsn = Math.max(1, first - 1); lsn <= last(); lsn++) epochs.put(entries.get((int) lsn - 1).epoch(), lsn);
+        for (long lsn = Math.max(1, first - 1); lsn <= last(); lsn++) {
+            epochs.put(entries.get((int) lsn - 1).epoch(), lsn);
+        }
         assertThat(log.epochs())
-                .containsExactlyElementsOf(epochs.entrySet().stream()
-                        .map(end -> new EpochEnd(new Epoch(end.getKey()), new Lsn(end.getValue())))
-                        .toList());
+                .containsExactlyElementsOf(
+                        epochs.entrySet().stream()
+                                .map(
+                                        end ->
+                                                new EpochEnd(
+                                                        new Epoch(end.getKey()),
+                                                        new Lsn(end.getValue())))
+                                .toList());
         checkFrom(log, first);
     }
 
@@ -83,7 +94,12 @@ final class LogModel {
                 LogEntry entry = reader.next();
                 if (entry == null) throw new AssertionError("entry " + lsn + " is missing");
                 assertThat(entry.lsn().value()).isEqualTo(lsn);
-                var content = new Entry(entry.epoch().value(), entry.type(), entry.version(), entry.payload());
+                var content =
+                        new Entry(
+                                entry.epoch().value(),
+                                entry.type(),
+                                entry.version(),
+                                entry.payload());
                 assertThat(content).as("entry %s", lsn).isEqualTo(entries.get((int) lsn - 1));
             }
             assertThat(reader.next()).as("after the last entry").isNull();

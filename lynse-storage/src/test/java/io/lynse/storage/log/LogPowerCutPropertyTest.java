@@ -3,13 +3,19 @@ package io.lynse.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.testkit.disk.FaultyDisk;
-import java.io.IOException;
-import java.util.stream.LongStream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that after any power failure the log is a prefix of the appended entries and contains every confirmed entry unchanged. {@code -Dlynse.test.seeds=N} (default 75) sets the number of scenarios. */
+import java.io.IOException;
+import java.util.stream.LongStream;
+
+/**
+ * Checks that after any power failure the log is a prefix of the appended entries and contains
+ * every confirmed entry unchanged. {@code -Dlynse.test.seeds=N} (default 75) sets the number of
+ * scenarios.
+ */
 class LogPowerCutPropertyTest {
 
     private static final int STEPS = 400;

@@ -5,14 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.testkit.disk.FaultyDisk;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
-/** Runs random operations against a log and its {@link LogModel}: appends of all sizes, syncs, truncations, trims, reads, clean restarts, process crashes, and power failures at random disk operations. Small segments and frames make boundary cases frequent. A seed reproduces a run exactly, because the log thread works only while the test thread waits for it. */
+/**
+ * Runs random operations against a log and its {@link LogModel}: appends of all sizes, syncs,
+ * truncations, trims, reads, clean restarts, process crashes, and power failures at random disk
+ * operations. Small segments and frames make boundary cases frequent. A seed reproduces a run
+ * exactly, because the log thread works only while the test thread waits for it.
+ */
 final class LogScenario {
 
     /** Segments of 4 KiB, frames of 256 bytes, and no automatic markers. */
@@ -46,7 +53,9 @@ final class LogScenario {
             try {
                 step();
             } catch (LogFailedException | CompletionException powerFailure) {
-                assertThat(powerMayFail).as("the log failed without a power failure: %s", powerFailure).isTrue();
+                assertThat(powerMayFail)
+                        .as("the log failed without a power failure: %s", powerFailure)
+                        .isTrue();
                 crash(disk.afterPowerCut(random));
             }
             truncating = null;
@@ -57,7 +66,8 @@ final class LogScenario {
     private void step() throws IOException {
         switch (random.nextInt(31)) {
             case 0, 1, 2, 3, 4, 5 -> append(random.nextInt(300));
-            case 6, 7, 8, 9, 10 -> append(100); // With equal lengths, replacement entries line up with truncated ones.
+            // With equal lengths, replacement entries line up with truncated ones.
+            case 6, 7, 8, 9, 10 -> append(100);
             case 11, 12 -> append(random.nextInt(3_000));
             case 13 -> append(random.nextInt(12_000));
             case 14, 15, 16, 17, 18, 19 -> sync();
@@ -92,7 +102,9 @@ final class LogScenario {
         disk = crashedDisk;
         log = open();
         model.adoptAfterCrash(log, truncating);
-        assertThat(log.firstLsn().value()).as("first LSN").isLessThanOrEqualTo(Math.min(trimmed, model.last() + 1));
+        assertThat(log.firstLsn().value())
+                .as("first LSN")
+                .isLessThanOrEqualTo(Math.min(trimmed, model.last() + 1));
     }
 
     private void close() {
@@ -101,22 +113,32 @@ final class LogScenario {
 
     private LogModel.Entry entry(int bytes) {
         var payload = new byte[bytes];
-        if (random.nextInt(4) > 0) random.nextBytes(payload); // Otherwise all zeros, which look like unused space.
+        // Otherwise all zeros, which look like unused space.
+        if (random.nextInt(4) > 0) random.nextBytes(payload);
         long epoch = model.lastEpoch() + (random.nextInt(10) == 0 ? 1 + random.nextInt(2) : 0);
-        return new LogModel.Entry(epoch, 1 + random.nextInt(5), random.nextInt(0x10000), ByteBuffer.wrap(payload));
+        return new LogModel.Entry(
+                epoch, 1 + random.nextInt(5), random.nextInt(0x10000), ByteBuffer.wrap(payload));
     }
 
     private void append(int bytes) {
         LogModel.Entry entry = entry(bytes);
-        Lsn lsn = log.append(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload());
+        Lsn lsn =
+                log.append(
+                        new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload());
         model.append(entry);
         assertThat(lsn.value()).isEqualTo(model.last());
     }
 
     private void appendInParts() {
         LogModel.Entry entry = entry(random.nextInt(2_000));
-        model.append(entry); // Update the model first, because the entry may survive even if the append fails.
-        try (EntryAppender appender = log.begin(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload().remaining())) {
+        // Update the model first, because the entry may survive even if the append fails.
+        model.append(entry);
+        try (EntryAppender appender =
+                log.begin(
+                        new Epoch(entry.epoch()),
+                        entry.type(),
+                        entry.version(),
+                        entry.payload().remaining())) {
             ByteBuffer remaining = entry.payload().duplicate();
             do {
                 int part = Math.min(remaining.remaining(), random.nextInt(700));
@@ -128,7 +150,12 @@ final class LogScenario {
 
     private void abortEntry() {
         LogModel.Entry entry = entry(1 + random.nextInt(2_000));
-        try (EntryAppender appender = log.begin(new Epoch(entry.epoch()), entry.type(), entry.version(), entry.payload().remaining())) {
+        try (EntryAppender appender =
+                log.begin(
+                        new Epoch(entry.epoch()),
+                        entry.type(),
+                        entry.version(),
+                        entry.payload().remaining())) {
             appender.add(entry.payload().slice(0, random.nextInt(entry.payload().remaining())));
         }
         assertThat(log.lastLsn().value()).isEqualTo(model.last());
@@ -163,7 +190,9 @@ final class LogScenario {
         long last = model.last() + random.nextInt(3);
         long epoch = model.lastEpoch();
         // A crash can happen before or after the reset, so the model must allow for both outcomes.
-        while (model.last() < last) model.append(new LogModel.Entry(epoch, 1, 1, ByteBuffer.allocate(0)));
+        while (model.last() < last) {
+            model.append(new LogModel.Entry(epoch, 1, 1, ByteBuffer.allocate(0)));
+        }
         trimmed = last + 1;
         log.resetAfter(new Lsn(last), new Epoch(epoch));
         model.confirm(last);

@@ -7,6 +7,11 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.testkit.disk.FaultyDisk;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -14,15 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /** Tests retention on a log of 200 durable entries, with about 15 entries per segment. */
 class RetentionTest {
 
     private static final RetentionLimits LONG_PIN_AGE = RetentionLimits.DEFAULT;
-    private static final RetentionLimits MINIMAL_PIN_AGE = new RetentionLimits(LONG_PIN_AGE.followerBytesMax(), Duration.ofNanos(1));
+    private static final RetentionLimits MINIMAL_PIN_AGE =
+            new RetentionLimits(LONG_PIN_AGE.followerBytesMax(), Duration.ofNanos(1));
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
 
@@ -55,7 +58,8 @@ class RetentionTest {
         retention.acknowledge(B, new Lsn(90));
         assertThat(holder()).isEqualTo(new RetentionClaim.Follower(B, new Lsn(91)));
         retention.unregister(B);
-        retention.acknowledge(B, new Lsn(90)); // An acknowledgement that was in flight during the removal.
+        // An acknowledgement that was in flight during the removal.
+        retention.acknowledge(B, new Lsn(90));
         retention.trimTo(new Lsn(150), LONG_PIN_AGE);
         assertThat(first()).isBetween(130L, 150L);
         assertThat(holder()).isEqualTo(new RetentionClaim.Checkpoint(new Lsn(150)));
@@ -67,11 +71,17 @@ class RetentionTest {
         retention.trimTo(new Lsn(150), LONG_PIN_AGE);
         assertThat(first()).isEqualTo(1);
         assertThat(retention.skipCorruptEntry(new Lsn(20))).isTrue();
-        assertThat(retention.firstUsable().value()).as("after the segment with the corrupt entry").isBetween(21L, 40L);
-        assertThat(retention.skipCorruptEntry(new Lsn(150))).as("recovery needs this entry").isFalse();
+        assertThat(retention.firstUsable().value())
+                .as("after the segment with the corrupt entry")
+                .isBetween(21L, 40L);
+        assertThat(retention.skipCorruptEntry(new Lsn(150)))
+                .as("recovery needs this entry")
+                .isFalse();
         assertThat(retention.skipCorruptEntry(new Lsn(200))).isFalse();
         retention.trimTo(new Lsn(150), LONG_PIN_AGE);
-        assertThat(first()).as("the log is not retained for a follower that needs the corrupt entry").isBetween(130L, 150L);
+        assertThat(first())
+                .as("the log is not retained for a follower that needs the corrupt entry")
+                .isBetween(130L, 150L);
     }
 
     @Test
@@ -84,12 +94,20 @@ class RetentionTest {
             retention.trimTo(new Lsn(150), new RetentionLimits(lagBytes, Duration.ofHours(1)));
             assertThat(first()).as("within the limit").isLessThanOrEqualTo(21);
             log.append(new Epoch(1), 1, 1, ByteBuffer.allocate(4_000)); // One more segment.
-            retention.trimTo(new Lsn(150), new RetentionLimits(log.retention().retained().bytesFor(RetentionClaim.Follower.class) - 1, Duration.ofHours(1)));
+            retention.trimTo(
+                    new Lsn(150),
+                    new RetentionLimits(
+                            log.retention().retained().bytesFor(RetentionClaim.Follower.class) - 1,
+                            Duration.ofHours(1)));
             assertThat(first()).isBetween(130L, 150L);
-            assertThat(retention.retained().expired()).extracting(RetainedRange.Hold::claim).containsExactly(new RetentionClaim.Follower(A, new Lsn(21)));
-            assertThatThrownBy(() -> {
-                while (reader.next() != null) {}
-            }).isInstanceOf(LogTrimmedException.class);
+            assertThat(retention.retained().expired())
+                    .extracting(RetainedRange.Hold::claim)
+                    .containsExactly(new RetentionClaim.Follower(A, new Lsn(21)));
+            assertThatThrownBy(
+                            () -> {
+                                while (reader.next() != null) {}
+                            })
+                    .isInstanceOf(LogTrimmedException.class);
         }
         retention.acknowledge(A, new Lsn(160)); // Rebuilt from a snapshot.
         retention.trimTo(new Lsn(190), LONG_PIN_AGE);
@@ -136,10 +154,17 @@ class RetentionTest {
 
     @Test
     void pinStaysIfItsOwnerFailsToRelease() {
-        LogPin pin = retention.pin(new Lsn(20), "backup", "test", () -> {
-            throw new UncheckedIOException(new IOException("the file that names it cannot be deleted"));
-        });
-        assertThatThrownBy(() -> retention.trimTo(new Lsn(150), MINIMAL_PIN_AGE)).isInstanceOf(UncheckedIOException.class);
+        LogPin pin =
+                retention.pin(
+                        new Lsn(20),
+                        "backup",
+                        "test",
+                        () -> {
+                            throw new UncheckedIOException(
+                                    new IOException("the file that names it cannot be deleted"));
+                        });
+        assertThatThrownBy(() -> retention.trimTo(new Lsn(150), MINIMAL_PIN_AGE))
+                .isInstanceOf(UncheckedIOException.class);
         assertThat(first()).isEqualTo(1);
         pin.close();
         retention.trimTo(new Lsn(150), MINIMAL_PIN_AGE);
@@ -164,7 +189,8 @@ class RetentionTest {
     }
 
     private LogPin pin(long from) {
-        return retention.pin(new Lsn(from), "owner", "test", () -> expired.add(Long.toString(from)));
+        return retention.pin(
+                new Lsn(from), "owner", "test", () -> expired.add(Long.toString(from)));
     }
 
     private long first() {
@@ -183,7 +209,11 @@ class RetentionTest {
     private static WriteAheadLog open() {
         try {
             var ids = new Random(1);
-            return WriteAheadLog.open(new FaultyLogDisk(new FaultyDisk()), LogScenario.SMALL, Runnable::run, ids::nextLong);
+            return WriteAheadLog.open(
+                    new FaultyLogDisk(new FaultyDisk()),
+                    LogScenario.SMALL,
+                    Runnable::run,
+                    ids::nextLong);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }

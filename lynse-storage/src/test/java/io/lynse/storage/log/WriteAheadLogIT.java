@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,33 +23,33 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the log on a real file system. */
 class WriteAheadLogIT {
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Test
     void recoversEntriesOfConcurrentWriters() throws Exception {
         Map<Long, byte[]> written = new ConcurrentHashMap<>();
-        try (var log = WriteAheadLog.open(directory, LogSettings.DEFAULT.withSegmentBytes(2 << 20));
+        try (var log =
+                        WriteAheadLog.open(
+                                directory, LogSettings.DEFAULT.withSegmentBytes(2 << 20));
                 var writers = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Integer>> tasks = new ArrayList<>();
             for (int writer = 0; writer < 16; writer++) {
                 var random = new Random(writer);
-                tasks.add(() -> {
-                    for (int i = 0; i < 200; i++) {
-                        var payload = new byte[random.nextInt(2_000)];
-                        random.nextBytes(payload);
-                        Lsn lsn = log.append(new Epoch(1), 7, 1, ByteBuffer.wrap(payload));
-                        written.put(lsn.value(), payload);
-                        assertThat(log.sync(lsn).join()).isGreaterThanOrEqualTo(lsn);
-                    }
-                    return 0;
-                });
+                tasks.add(
+                        () -> {
+                            for (int i = 0; i < 200; i++) {
+                                var payload = new byte[random.nextInt(2_000)];
+                                random.nextBytes(payload);
+                                Lsn lsn = log.append(new Epoch(1), 7, 1, ByteBuffer.wrap(payload));
+                                written.put(lsn.value(), payload);
+                                assertThat(log.sync(lsn).join()).isGreaterThanOrEqualTo(lsn);
+                            }
+                            return 0;
+                        });
             }
             for (var done : writers.invokeAll(tasks)) done.get();
             assertThat(log.durableLsn()).isEqualTo(new Lsn(3_200));
@@ -57,7 +61,8 @@ class WriteAheadLogIT {
                 for (long lsn = 1; lsn <= 3_200; lsn++) {
                     LogEntry entry = Objects.requireNonNull(reader.next());
                     assertThat(entry.lsn().value()).isEqualTo(lsn);
-                    assertThat(entry.payload()).isEqualTo(ByteBuffer.wrap(Objects.requireNonNull(written.get(lsn))));
+                    assertThat(entry.payload())
+                            .isEqualTo(ByteBuffer.wrap(Objects.requireNonNull(written.get(lsn))));
                 }
                 assertThat(reader.next()).isNull();
             }
@@ -66,27 +71,31 @@ class WriteAheadLogIT {
 
     @Test
     void readersFollowWritersAcrossSegments() throws Exception {
-        var settings = new LogSettings(64 << 10, 1 << 10, 64 << 10, LogSettings.DEFAULT.markerDelay());
+        var settings =
+                new LogSettings(64 << 10, 1 << 10, 64 << 10, LogSettings.DEFAULT.markerDelay());
         var stop = new AtomicBoolean();
-        try (var log = WriteAheadLog.open(directory, settings); var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (var log = WriteAheadLog.open(directory, settings);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var readers = new ArrayList<Future<Long>>();
             for (int i = 0; i < 2; i++) {
-                readers.add(threads.submit(() -> {
-                    long seen = 0;
-                    try (LogReader reader = log.read(new Lsn(1))) {
-                        while (true) {
-                            boolean ending = stop.get();
-                            LogEntry entry = reader.next();
-                            if (entry == null) {
-                                if (ending) return seen;
-                                LockSupport.parkNanos(100_000);
-                                continue;
-                            }
-                            assertThat(entry.lsn().value()).isEqualTo(++seen);
-                            assertThat(entry.payload()).isEqualTo(payload(seen));
-                        }
-                    }
-                }));
+                readers.add(
+                        threads.submit(
+                                () -> {
+                                    long seen = 0;
+                                    try (LogReader reader = log.read(new Lsn(1))) {
+                                        while (true) {
+                                            boolean ending = stop.get();
+                                            LogEntry entry = reader.next();
+                                            if (entry == null) {
+                                                if (ending) return seen;
+                                                LockSupport.parkNanos(100_000);
+                                                continue;
+                                            }
+                                            assertThat(entry.lsn().value()).isEqualTo(++seen);
+                                            assertThat(entry.payload()).isEqualTo(payload(seen));
+                                        }
+                                    }
+                                }));
             }
             for (long lsn = 1; lsn <= 2_000; lsn++) {
                 log.append(new Epoch(1), 1, 1, payload(lsn));

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
 
 /** Tests the log's guarantees on a healthy disk. */
 class WriteAheadLogTest extends FaultyDiskLogFixture {
@@ -18,7 +20,8 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         for (long lsn = 1; lsn <= 5; lsn++) assertThat(append(ONE, 10)).isEqualTo(new Lsn(lsn));
         assertThat(log.lastLsn()).isEqualTo(new Lsn(5));
         assertThat(log.durableLsn()).isEqualTo(Lsn.NONE);
-        assertThat(log.sync(new Lsn(3)).join()).isEqualTo(new Lsn(5)); // The whole group becomes durable.
+        // The whole group becomes durable.
+        assertThat(log.sync(new Lsn(3)).join()).isEqualTo(new Lsn(5));
         assertThat(log.durableLsn()).isEqualTo(new Lsn(5));
     }
 
@@ -28,7 +31,9 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         assertThat(log.append(ONE, 1, 1, payload)).isEqualTo(new Lsn(1));
         assertThat(payload.position()).isEqualTo(7);
         assertThat(payload.limit()).isEqualTo(30);
-        assertThat(entries(1)).singleElement().satisfies(entry -> assertThat(entry.payload().remaining()).isEqualTo(23));
+        assertThat(entries(1))
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.payload().remaining()).isEqualTo(23));
     }
 
     @Test
@@ -38,7 +43,8 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         log.append(ONE, 3, 65_535, ByteBuffer.wrap(payload));
         append(ONE, 0);
         restart();
-        assertThat(entries(1).getFirst()).isEqualTo(new LogEntry(new Lsn(1), ONE, 3, 65_535, ByteBuffer.wrap(payload)));
+        assertThat(entries(1).getFirst())
+                .isEqualTo(new LogEntry(new Lsn(1), ONE, 3, 65_535, ByteBuffer.wrap(payload)));
         assertThat(disk.list()).contains("0000000006.wal");
         assertThat(log.lastLsn()).isEqualTo(new Lsn(2));
     }
@@ -58,15 +64,22 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
 
     @Test
     void readsFramesOfIncompleteEntry() {
-        try (LogReader reader = log.read(new Lsn(1)); EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
+        try (LogReader reader = log.read(new Lsn(1));
+                EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
             entry.add(ByteBuffer.allocate(256));
             assertThat(reader.next()).as("an incomplete entry is not returned").isNull();
-            assertThat(reader.nextFrame()).extracting(LogFrame::index, LogFrame::last, LogFrame::entryBytes).containsExactly(0, false, 600L);
+            assertThat(reader.nextFrame())
+                    .extracting(LogFrame::index, LogFrame::last, LogFrame::entryBytes)
+                    .containsExactly(0, false, 600L);
             assertThat(reader.nextFrame()).isNull();
             assertThat(log.lastLsn()).isEqualTo(Lsn.NONE);
             assertThat(entry.add(ByteBuffer.allocate(344))).isEqualTo(new Lsn(1));
-            assertThat(reader.nextFrame()).extracting(LogFrame::index, LogFrame::last).containsExactly(1, false);
-            assertThat(reader.nextFrame()).extracting(LogFrame::index, LogFrame::last).containsExactly(2, true);
+            assertThat(reader.nextFrame())
+                    .extracting(LogFrame::index, LogFrame::last)
+                    .containsExactly(1, false);
+            assertThat(reader.nextFrame())
+                    .extracting(LogFrame::index, LogFrame::last)
+                    .containsExactly(2, true);
             assertThat(log.lastLsn()).isEqualTo(new Lsn(1));
         }
     }
@@ -76,27 +89,38 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         append(ONE, 10);
         try (EntryAppender entry = log.begin(ONE, 1, 1, 600)) {
             entry.add(ByteBuffer.allocate(500));
-            assertThatThrownBy(() -> entry.add(ByteBuffer.allocate(101))).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> entry.add(ByteBuffer.allocate(101)))
+                    .isInstanceOf(IllegalArgumentException.class);
         }
         assertThat(append(ONE, 20)).isEqualTo(new Lsn(2));
         restart();
-        assertThat(entries(1)).extracting(entry -> entry.payload().remaining()).containsExactly(10, 20);
+        assertThat(entries(1))
+                .extracting(entry -> entry.payload().remaining())
+                .containsExactly(10, 20);
     }
 
     @Test
     void truncationSurvivesRestart() {
         for (int i = 1; i <= 60; i++) append(new Epoch(1 + i / 20), 100 + i);
         log.sync(new Lsn(60)).join();
-        log.writeMarker(); // The truncated entries are recorded as durable, but their absence must not look like corruption.
+        // The truncated entries are recorded as durable, but their absence must not look like
+        // corruption.
+        log.writeMarker();
         log.truncateFrom(new Lsn(25));
         assertThat(log.lastLsn()).isEqualTo(new Lsn(24));
         assertThat(log.durableLsn()).isEqualTo(new Lsn(24));
-        assertThat(log.epochs()).containsExactly(new EpochEnd(ONE, new Lsn(19)), new EpochEnd(new Epoch(2), new Lsn(24)));
+        assertThat(log.epochs())
+                .containsExactly(
+                        new EpochEnd(ONE, new Lsn(19)), new EpochEnd(new Epoch(2), new Lsn(24)));
         restart();
         assertThat(log.lastLsn()).isEqualTo(new Lsn(24));
         assertThat(append(new Epoch(9), 5)).isEqualTo(new Lsn(25));
         restart();
-        assertThat(entries(1)).hasSize(25).last().extracting(LogEntry::epoch).isEqualTo(new Epoch(9));
+        assertThat(entries(1))
+                .hasSize(25)
+                .last()
+                .extracting(LogEntry::epoch)
+                .isEqualTo(new Epoch(9));
     }
 
     @Test
@@ -106,11 +130,13 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         try (LogReader reader = log.read(new Lsn(2))) {
             assertThat(reader.next()).isNotNull();
             log.truncateFrom(new Lsn(2));
-            append(ONE, 10); // A different entry 2, which must not be confused with the one already read.
+            // A different entry 2, which must not be confused with the one already read.
+            append(ONE, 10);
             assertThatThrownBy(reader::next).isInstanceOf(IllegalStateException.class);
         }
         assertThatThrownBy(() -> log.sync(new Lsn(3))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> log.truncateFrom(new Lsn(4))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> log.truncateFrom(new Lsn(4)))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -131,7 +157,9 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         log.sync(new Lsn(100)).join();
         try (LogReader reader = log.read(new Lsn(80))) {
             beforeNextOpen(() -> log.truncateFrom(new Lsn(30)));
-            assertThatThrownBy(reader::next).as("a truncation is not reported as a trim").isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(reader::next)
+                    .as("a truncation is not reported as a trim")
+                    .isInstanceOf(IllegalStateException.class);
         }
         assertThat(log.lastLsn()).isEqualTo(new Lsn(29));
     }
@@ -156,7 +184,9 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
             assertThat(log.firstLsn().value()).isBetween(100L, 150L);
             assertThatThrownBy(() -> drain(laggingReader)).isInstanceOf(LogTrimmedException.class);
         }
-        assertThatThrownBy(() -> log.read(new Lsn(5))).isInstanceOf(LogTrimmedException.class).hasMessageContaining("entry 5 has been trimmed");
+        assertThatThrownBy(() -> log.read(new Lsn(5)))
+                .isInstanceOf(LogTrimmedException.class)
+                .hasMessageContaining("entry 5 has been trimmed");
         Lsn first = log.firstLsn();
         restart();
         assertThat(log.firstLsn()).isEqualTo(first);
@@ -171,7 +201,8 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
         log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT);
         restart();
         assertThat(append(ONE, 1)).isEqualTo(new Lsn(201));
-        log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT); // Entries that are not durable are never trimmed.
+        // Entries that are not durable are never trimmed.
+        log.retention().trimTo(new Lsn(1_000), RetentionLimits.DEFAULT);
         assertThat(entries(201)).hasSize(1);
     }
 
@@ -192,26 +223,35 @@ class WriteAheadLogTest extends FaultyDiskLogFixture {
             assertThatThrownBy(() -> log.read(new Lsn(70))).isInstanceOf(LogTrimmedException.class);
             restart();
         }
-        assertThatThrownBy(() -> append(new Epoch(3), 1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> append(new Epoch(3), 1))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThat(append(new Epoch(4), 1)).isEqualTo(new Lsn(71));
     }
 
     @Test
     void rejectsInvalidArguments() {
         append(new Epoch(5), 1);
-        assertThatThrownBy(() -> append(new Epoch(4), 1)).isInstanceOf(IllegalArgumentException.class).hasMessageContaining("epoch 4");
-        assertThatThrownBy(() -> log.append(new Epoch(5), 0, 1, ByteBuffer.allocate(1))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> log.append(new Epoch(5), 1, 65_536, ByteBuffer.allocate(1))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> append(new Epoch(4), 1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("epoch 4");
+        assertThatThrownBy(() -> log.append(new Epoch(5), 0, 1, ByteBuffer.allocate(1)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> log.append(new Epoch(5), 1, 65_536, ByteBuffer.allocate(1)))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> log.sync(new Lsn(2))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> log.read(new Lsn(3))).isInstanceOf(IllegalStateException.class);
-        assertThat(append(new Epoch(5), 1)).as("rejected calls leave the log usable").isEqualTo(new Lsn(2));
+        assertThat(append(new Epoch(5), 1))
+                .as("rejected calls leave the log usable")
+                .isEqualTo(new Lsn(2));
     }
 
     @Test
     void closedLogRejectsAppends() {
         append(ONE, 1);
         log.close();
-        assertThatThrownBy(() -> append(ONE, 1)).isInstanceOf(IllegalStateException.class).hasMessageContaining("closed");
+        assertThatThrownBy(() -> append(ONE, 1))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("closed");
         log.close();
         restart();
         assertThat(entries(1)).hasSize(1);

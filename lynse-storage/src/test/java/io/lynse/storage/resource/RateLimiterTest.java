@@ -2,13 +2,15 @@ package io.lynse.storage.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
 
 class RateLimiterTest {
 
-    private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1000); // a monotonic clock may start at any value
+    // A monotonic clock may start at any value.
+    private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1000);
     private final RateLimiter limiter = new RateLimiter(1000, now::get);
 
     @Test

@@ -12,7 +12,10 @@ public sealed interface Change {
     /** Creates a new file. */
     record Create(Path path) implements Change {}
 
-    /** @param from the data to write, from position to limit. It is a duplicate, so watchers may consume it. */
+    /**
+     * @param from the data to write, from position to limit. It is a duplicate, so watchers may
+     *     consume it.
+     */
     record Write(Path path, long position, ByteBuffer from) implements Change {}
 
     record Truncate(Path path, long bytes) implements Change {}

@@ -8,7 +8,8 @@ public interface DiskWatcher {
     /**
      * Called before the operation.
      *
-     * @return true to perform the operation, or false if the watcher has performed it itself or wants it dropped
+     * @return true to perform the operation, or false if the watcher has performed it itself or
+     *     wants it dropped
      * @throws IOException to fail the operation
      */
     boolean before(Change change) throws IOException;

@@ -5,10 +5,12 @@ import java.util.Random;
 import java.util.function.Predicate;
 
 /**
- * A disk that injects faults: power loss at a chosen change, a full disk, and an fsync that silently does nothing.
+ * A disk that injects faults: power loss at a chosen change, a full disk, and an fsync that
+ * silently does nothing.
  *
- * <p>This class decides when a fault occurs. A subclass stores the data and computes what survives a power loss:
- * {@link PowerFailureDisk} for a real directory tree, {@link FaultyDisk} for one directory in memory. Thread-safe.
+ * <p>This class decides when a fault occurs. A subclass stores the data and computes what survives
+ * a power loss: {@link PowerFailureDisk} for a real directory tree, {@link FaultyDisk} for one
+ * directory in memory. Thread-safe.
  */
 public abstract sealed class FaultInjectingDisk permits FaultyDisk, PowerFailureDisk {
 
@@ -21,8 +23,9 @@ public abstract sealed class FaultInjectingDisk permits FaultyDisk, PowerFailure
     private boolean full;
 
     /**
-     * @param sectorBytes     the unit in which a power loss keeps or discards unsynced data
-     * @param effectiveFsyncs selects the fsync calls that make data durable; the others succeed without effect
+     * @param sectorBytes the unit in which a power loss keeps or discards unsynced data
+     * @param effectiveFsyncs selects the fsync calls that make data durable; the others succeed
+     *     without effect
      */
     FaultInjectingDisk(int sectorBytes, Predicate<Change> effectiveFsyncs) {
         this.sectorBytes = sectorBytes;
@@ -67,7 +70,9 @@ public abstract sealed class FaultInjectingDisk permits FaultyDisk, PowerFailure
 
     /** Throws if the disk is full and the write would extend a file of the given size. */
     final synchronized void checkSpace(Change.Write write, long fileBytes) throws IOException {
-        if (full && write.position() + write.from().remaining() > fileBytes) throw new IOException("No space left on device");
+        if (full && write.position() + write.from().remaining() > fileBytes) {
+            throw new IOException("No space left on device");
+        }
     }
 
     final synchronized Predicate<Change> effectiveFsyncs() {
@@ -82,11 +87,16 @@ public abstract sealed class FaultInjectingDisk permits FaultyDisk, PowerFailure
         cutPowerAfter(Long.MAX_VALUE);
     }
 
-    /** Reverts each sector of {@code bytes} to its durable content with the given probability. Sectors beyond that content become zeros. */
+    /**
+     * Reverts each sector of {@code bytes} to its durable content with the given probability.
+     * Sectors beyond that content become zeros.
+     */
     final void revertSectors(byte[] bytes, byte[] durable, double probability, Random random) {
         for (int from = 0; from < bytes.length; from += sectorBytes) {
             if (random.nextDouble() >= probability) continue;
-            for (int i = from; i < Math.min(bytes.length, from + sectorBytes); i++) bytes[i] = i < durable.length ? durable[i] : 0;
+            for (int i = from; i < Math.min(bytes.length, from + sectorBytes); i++) {
+                bytes[i] = i < durable.length ? durable[i] : 0;
+            }
         }
     }
 }

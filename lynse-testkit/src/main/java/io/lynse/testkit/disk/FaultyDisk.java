@@ -14,7 +14,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** An in-memory disk that loses unsynced changes in a simulated power failure. Each sector of {@value #SECTOR} bytes independently keeps or loses its writes. A random prefix of the unsynced creations, renames and deletions survives. */
+/**
+ * An in-memory disk that loses unsynced changes in a simulated power failure. Each sector of
+ * {@value #SECTOR} bytes independently keeps or loses its writes. A random prefix of the unsynced
+ * creations, renames and deletions survives.
+ */
 public final class FaultyDisk extends FaultInjectingDisk {
 
     private static final int SECTOR = 32;
@@ -22,6 +26,7 @@ public final class FaultyDisk extends FaultInjectingDisk {
     private static final class Content {
         byte[] current = new byte[0];
         byte[] synced = new byte[0];
+
         /** The sectors that the next fsync writes. */
         BitSet dirty = new BitSet();
 
@@ -39,8 +44,17 @@ public final class FaultyDisk extends FaultInjectingDisk {
 
         void sync() {
             synced = Arrays.copyOf(synced, current.length);
-            dirty.stream().map(sector -> sector * SECTOR).filter(from -> from < current.length)
-                    .forEach(from -> System.arraycopy(current, from, synced, from, Math.min(SECTOR, current.length - from)));
+            dirty.stream()
+                    .map(sector -> sector * SECTOR)
+                    .filter(from -> from < current.length)
+                    .forEach(
+                            from ->
+                                    System.arraycopy(
+                                            current,
+                                            from,
+                                            synced,
+                                            from,
+                                            Math.min(SECTOR, current.length - from)));
             dirty.clear();
         }
     }
@@ -77,12 +91,16 @@ public final class FaultyDisk extends FaultInjectingDisk {
     public synchronized FaultyDisk afterPowerCut(Random random) {
         var disk = new FaultyDisk();
         disk.names.putAll(syncedNames);
-        for (DirectoryChange change : unsyncedChanges.subList(0, random.nextInt(unsyncedChanges.size() + 1))) change.apply(disk.names);
+        for (DirectoryChange change :
+                unsyncedChanges.subList(0, random.nextInt(unsyncedChanges.size() + 1))) {
+            change.apply(disk.names);
+        }
         disk.syncedNames.putAll(disk.names);
         int lossMode = random.nextInt(4);
         for (int number : disk.names.values()) {
             var survived = new Content();
-            survived.current = survivingBytes(Objects.requireNonNull(contents.get(number)), lossMode, random);
+            survived.current =
+                    survivingBytes(Objects.requireNonNull(contents.get(number)), lossMode, random);
             survived.synced = survived.current.clone();
             disk.contents.put(number, survived);
         }
@@ -91,7 +109,10 @@ public final class FaultyDisk extends FaultInjectingDisk {
         return disk;
     }
 
-    /** Returns the state of this disk after a process crash. All data is present, but unsynced data is still not durable. */
+    /**
+     * Returns the state of this disk after a process crash. All data is present, but unsynced data
+     * is still not durable.
+     */
     public synchronized FaultyDisk afterKill() {
         var disk = new FaultyDisk();
         disk.names.putAll(names);
@@ -175,10 +196,12 @@ public final class FaultyDisk extends FaultInjectingDisk {
 
     public synchronized void rename(String from, String to) throws IOException {
         if (!names.containsKey(from)) throw new FileNotFoundException(from);
-        changeName(new Change.Rename(pathOf(from), pathOf(to)), files -> {
-            Integer number = files.remove(from);
-            if (number != null) files.put(to, number);
-        });
+        changeName(
+                new Change.Rename(pathOf(from), pathOf(to)),
+                files -> {
+                    Integer number = files.remove(from);
+                    if (number != null) files.put(to, number);
+                });
     }
 
     public synchronized void delete(String name) throws IOException {
@@ -231,7 +254,9 @@ public final class FaultyDisk extends FaultInjectingDisk {
                 admit(write);
                 checkSpace(write, content.current.length);
                 int end = (int) position + from.remaining();
-                if (end > content.current.length) content.current = Arrays.copyOf(content.current, end);
+                if (end > content.current.length) {
+                    content.current = Arrays.copyOf(content.current, end);
+                }
                 from.get(content.current, (int) position, from.remaining());
                 content.markDirty((int) position, end);
             }
@@ -244,7 +269,8 @@ public final class FaultyDisk extends FaultInjectingDisk {
                 admit(fsync);
                 if (failNextSync) {
                     failNextSync = false;
-                    content.dirty.clear(); // As on Linux, the data stays in the page cache but no later fsync writes it.
+                    // As on Linux, the data stays in the page cache but no later fsync writes it.
+                    content.dirty.clear();
                     throw new IOException("the disk reported an error");
                 }
                 if (effectiveFsyncs().test(fsync)) content.sync();

@@ -1,5 +1,7 @@
 package io.lynse.testkit.disk;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -10,7 +12,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /** A channel for a file or directory that reports each change to the watcher before making it. */
 final class WatchedChannel extends FileChannel {
@@ -34,19 +35,23 @@ final class WatchedChannel extends FileChannel {
     @Override
     public int write(ByteBuffer from) throws IOException {
         int bytes = from.remaining();
-        provider.perform(new Change.Write(path, real.position(), from.asReadOnlyBuffer()), () -> {
-            while (from.hasRemaining()) real.write(from);
-        });
+        provider.perform(
+                new Change.Write(path, real.position(), from.asReadOnlyBuffer()),
+                () -> {
+                    while (from.hasRemaining()) real.write(from);
+                });
         return bytes;
     }
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
         int bytes = from.remaining();
-        provider.perform(new Change.Write(path, position, from.asReadOnlyBuffer()), () -> {
-            long at = position;
-            while (from.hasRemaining()) at += real.write(from, at);
-        });
+        provider.perform(
+                new Change.Write(path, position, from.asReadOnlyBuffer()),
+                () -> {
+                    long at = position;
+                    while (from.hasRemaining()) at += real.write(from, at);
+                });
         return bytes;
     }
 
@@ -59,8 +64,10 @@ final class WatchedChannel extends FileChannel {
 
     @Override
     public void force(boolean metadata) throws IOException {
-        // No real fsync is needed. The page cache survives a process crash, and the watcher decides what survives a power failure.
-        provider.perform(directory ? new Change.SyncDirectory(path) : new Change.Sync(path), () -> {});
+        // No real fsync is needed. The page cache survives a process crash, and the watcher decides
+        // what survives a power failure.
+        provider.perform(
+                directory ? new Change.SyncDirectory(path) : new Change.Sync(path), () -> {});
     }
 
     @Override
@@ -101,7 +108,8 @@ final class WatchedChannel extends FileChannel {
     }
 
     @Override
-    public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
+    public long transferTo(long position, long count, WritableByteChannel target)
+            throws IOException {
         return real.transferTo(position, count, target);
     }
 
@@ -139,6 +147,8 @@ final class WatchedChannel extends FileChannel {
     }
 
     private static void requireReadOnly(MapMode mode) {
-        if (mode != MapMode.READ_ONLY) throw new UnsupportedOperationException("a writable mapping would bypass the watcher");
+        if (mode != MapMode.READ_ONLY) {
+            throw new UnsupportedOperationException("a writable mapping would bypass the watcher");
+        }
     }
 }

@@ -9,7 +9,10 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Set;
 
-/** A file system that reports every change to a {@link DiskWatcher}. Use {@link #path} to create one. */
+/**
+ * A file system that reports every change to a {@link DiskWatcher}. Use {@link #path} to create
+ * one.
+ */
 public final class WatchedFileSystem extends FileSystem {
 
     final FileSystem real;
@@ -22,7 +25,8 @@ public final class WatchedFileSystem extends FileSystem {
 
     /** Returns the given path on a new watched file system. */
     public static Path path(Path real, DiskWatcher watcher) {
-        return new WatchedPath(new WatchedFileSystem(real.getFileSystem(), watcher), real.toAbsolutePath());
+        return new WatchedPath(
+                new WatchedFileSystem(real.getFileSystem(), watcher), real.toAbsolutePath());
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.lynse.testkit.disk;
 
+import org.apache.lucene.util.Unwrappable;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;
@@ -9,10 +12,11 @@ import java.nio.file.ProviderMismatchException;
 import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
-import org.apache.lucene.util.Unwrappable;
-import org.jspecify.annotations.Nullable;
 
-/** Wraps a real path for the watched file system. Lucene unwraps it to memory-map a file, which changes nothing on disk. */
+/**
+ * Wraps a real path for the watched file system. Lucene unwraps it to memory-map a file, which
+ * changes nothing on disk.
+ */
 final class WatchedPath implements Path, Unwrappable<Path> {
 
     private final WatchedFileSystem files;
@@ -122,7 +126,8 @@ final class WatchedPath implements Path, Unwrappable<Path> {
     }
 
     @Override
-    public WatchKey register(WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
+    public WatchKey register(
+            WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
         throw new UnsupportedOperationException();
     }
 

@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -26,7 +28,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** Routes all changes through the watcher. Reads go directly to the real file system. */
 final class WatchedProvider extends FileSystemProvider {
@@ -59,13 +60,19 @@ final class WatchedProvider extends FileSystemProvider {
     }
 
     @Override
-    public FileChannel newFileChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
+    public FileChannel newFileChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+            throws IOException {
         Path real = real(path);
-        if (Files.isDirectory(real)) return track(FileChannel.open(real, options, attributes), real, true);
+        if (Files.isDirectory(real)) {
+            return track(FileChannel.open(real, options, attributes), real, true);
+        }
         boolean exists = Files.exists(real);
         boolean creates = options.contains(CREATE_NEW) || options.contains(CREATE) && !exists;
         if (creates && !exists) perform(new Change.Create(real), () -> {});
-        if (exists && options.contains(TRUNCATE_EXISTING) && options.contains(WRITE)) perform(new Change.Truncate(real, 0), () -> {});
+        if (exists && options.contains(TRUNCATE_EXISTING) && options.contains(WRITE)) {
+            perform(new Change.Truncate(real, 0), () -> {});
+        }
         return track(FileChannel.open(real, options, attributes), real, false);
     }
 
@@ -80,13 +87,18 @@ final class WatchedProvider extends FileSystemProvider {
     }
 
     @Override
-    public SeekableByteChannel newByteChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) throws IOException {
+    public SeekableByteChannel newByteChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+            throws IOException {
         return newFileChannel(path, options, attributes);
     }
 
     @Override
-    public DirectoryStream<Path> newDirectoryStream(Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
-        DirectoryStream<Path> found = Files.newDirectoryStream(real(directory), path -> filter.accept(new WatchedPath(files, path)));
+    public DirectoryStream<Path> newDirectoryStream(
+            Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
+        DirectoryStream<Path> found =
+                Files.newDirectoryStream(
+                        real(directory), path -> filter.accept(new WatchedPath(files, path)));
         return new DirectoryStream<>() {
             @Override
             public Iterator<Path> iterator() {
@@ -114,16 +126,21 @@ final class WatchedProvider extends FileSystemProvider {
     @Override
     public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
         Path real = real(directory);
-        if (Files.exists(real)) Files.createDirectory(real, attributes); // Throws FileAlreadyExistsException.
+        // Throws FileAlreadyExistsException.
+        if (Files.exists(real)) Files.createDirectory(real, attributes);
         perform(new Change.MakeDirectory(real), () -> Files.createDirectory(real, attributes));
     }
 
     @Override
     public void delete(Path path) throws IOException {
         Path real = real(path);
-        if (!Files.exists(real)) Files.delete(real);
-        else if (Files.isDirectory(real)) perform(new Change.DeleteDirectory(real), () -> Files.delete(real));
-        else perform(new Change.Delete(real), () -> Files.delete(real));
+        if (!Files.exists(real)) {
+            Files.delete(real);
+        } else if (Files.isDirectory(real)) {
+            perform(new Change.DeleteDirectory(real), () -> Files.delete(real));
+        } else {
+            perform(new Change.Delete(real), () -> Files.delete(real));
+        }
     }
 
     @Override
@@ -133,10 +150,12 @@ final class WatchedProvider extends FileSystemProvider {
 
     @Override
     public void move(Path from, Path to, CopyOption... options) throws IOException {
-        perform(new Change.Rename(real(from), real(to)), () -> {
-            Files.move(real(from), real(to), options);
-            open.forEach(channel -> channel.onRename(real(from), real(to)));
-        });
+        perform(
+                new Change.Rename(real(from), real(to)),
+                () -> {
+                    Files.move(real(from), real(to), options);
+                    open.forEach(channel -> channel.onRename(real(from), real(to)));
+                });
     }
 
     @Override
@@ -160,22 +179,27 @@ final class WatchedProvider extends FileSystemProvider {
     }
 
     @Override
-    public <V extends FileAttributeView> @Nullable V getFileAttributeView(Path path, Class<V> type, LinkOption... options) {
+    public <V extends FileAttributeView> @Nullable V getFileAttributeView(
+            Path path, Class<V> type, LinkOption... options) {
         return Files.getFileAttributeView(real(path), type, options);
     }
 
     @Override
-    public <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options) throws IOException {
+    public <A extends BasicFileAttributes> A readAttributes(
+            Path path, Class<A> type, LinkOption... options) throws IOException {
         return Files.readAttributes(real(path), type, options);
     }
 
     @Override
-    public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options) throws IOException {
+    public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options)
+            throws IOException {
         return Files.readAttributes(real(path), attributes, options);
     }
 
     @Override
-    public void setAttribute(Path path, String attribute, @Nullable Object value, LinkOption... options) throws IOException {
+    public void setAttribute(
+            Path path, String attribute, @Nullable Object value, LinkOption... options)
+            throws IOException {
         Files.setAttribute(real(path), attribute, value, options);
     }
 

@@ -2,6 +2,9 @@ package io.lynse.testkit.http;
 
 import static org.awaitility.Awaitility.await;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,9 +20,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
+
 import javax.net.ssl.SSLContext;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A plain HTTP client for one server. Thread-safe.
@@ -37,7 +39,9 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
     private static final HttpClient CLIENT = clientBuilder().build();
 
     private static HttpClient.Builder clientBuilder() {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(10));
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(10));
     }
 
     public Api(String base, String apiKey) {
@@ -70,7 +74,11 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
 
     /** Posts a raw JSON string, which may be malformed. */
     public ApiResponse postJson(String path, String body) throws IOException {
-        return send("POST", path, Map.of("Content-Type", "application/json"), body.getBytes(StandardCharsets.UTF_8));
+        return send(
+                "POST",
+                path,
+                Map.of("Content-Type", "application/json"),
+                body.getBytes(StandardCharsets.UTF_8));
     }
 
     public ApiResponse postBinary(String path, byte[] body) throws IOException {
@@ -78,8 +86,14 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
     }
 
     /** Posts a body that is too large to keep in memory, with a Content-Length header. */
-    public ApiResponse postStream(String path, String contentType, Supplier<InputStream> body, long length) throws IOException {
-        return send("POST", path, Map.of("Content-Type", contentType), BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(body), length));
+    public ApiResponse postStream(
+            String path, String contentType, Supplier<InputStream> body, long length)
+            throws IOException {
+        return send(
+                "POST",
+                path,
+                Map.of("Content-Type", contentType),
+                BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(body), length));
     }
 
     /**
@@ -87,25 +101,49 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
      *
      * @throws IOException if there was no response, in which case the outcome of a write is unknown
      */
-    public ApiResponse send(String method, String path, Map<String, String> headers, byte[] body) throws IOException {
-        return send(method, path, headers, method.equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
+    public ApiResponse send(String method, String path, Map<String, String> headers, byte[] body)
+            throws IOException {
+        return send(
+                method,
+                path,
+                headers,
+                method.equals("GET") ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
     }
 
-    private ApiResponse send(String method, String path, Map<String, String> headers, BodyPublisher body) throws IOException {
+    private ApiResponse send(
+            String method, String path, Map<String, String> headers, BodyPublisher body)
+            throws IOException {
         var response = send(method, path, headers, body, BodyHandlers.ofByteArray());
         return new ApiResponse(response.statusCode(), response.headers(), response.body());
     }
 
-    /** Posts a request and returns the size of the response in bytes, without keeping the response in memory. */
+    /**
+     * Posts a request and returns the size of the response in bytes, without keeping the response
+     * in memory.
+     */
     public long responseSize(String path, Map<String, ?> body) throws IOException {
-        var response = send("POST", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofString(JSON.writeValueAsString(body)), BodyHandlers.ofInputStream());
+        var response =
+                send(
+                        "POST",
+                        path,
+                        Map.of("Content-Type", "application/json"),
+                        BodyPublishers.ofString(JSON.writeValueAsString(body)),
+                        BodyHandlers.ofInputStream());
         try (InputStream stream = response.body()) {
-            if (response.statusCode() != 200) throw new AssertionError(path + " returned " + response.statusCode());
+            if (response.statusCode() != 200) {
+                throw new AssertionError(path + " returned " + response.statusCode());
+            }
             return stream.transferTo(OutputStream.nullOutputStream());
         }
     }
 
-    private <T> HttpResponse<T> send(String method, String path, Map<String, String> headers, BodyPublisher body, BodyHandler<T> handler) throws IOException {
+    private <T> HttpResponse<T> send(
+            String method,
+            String path,
+            Map<String, String> headers,
+            BodyPublisher body,
+            BodyHandler<T> handler)
+            throws IOException {
         var request = HttpRequest.newBuilder(URI.create(base + path)).timeout(timeout);
         headers.forEach(request::header);
         if (!apiKey.isEmpty()) request.header("Authorization", "Bearer " + apiKey);
@@ -118,14 +156,22 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         }
     }
 
-    /** Like {@link #call}, for idempotent metadata changes. Retries while the outcome is {@linkplain ApiResponse#isMetadataUnavailable unknown}. */
+    /**
+     * Like {@link #call}, for idempotent metadata changes. Retries while the outcome is {@linkplain
+     * ApiResponse#isMetadataUnavailable unknown}.
+     */
     public JsonNode callWithRetry(String path, Map<String, ?> body) {
         return postWithRetry(path, body).orFail(path).params();
     }
 
-    /** Like {@link #post}, for idempotent requests. Retries while the outcome is {@linkplain ApiResponse#isMetadataUnavailable unknown}. */
+    /**
+     * Like {@link #post}, for idempotent requests. Retries while the outcome is {@linkplain
+     * ApiResponse#isMetadataUnavailable unknown}.
+     */
     public ApiResponse postWithRetry(String path, Map<String, ?> body) {
-        return await().atMost(Duration.ofSeconds(120)).pollDelay(Duration.ZERO).until(() -> post(path, body), response -> !response.isMetadataUnavailable());
+        return await().atMost(Duration.ofSeconds(120))
+                .pollDelay(Duration.ZERO)
+                .until(() -> post(path, body), response -> !response.isMetadataUnavailable());
     }
 
     /** Returns a coordinator's {@code /cluster_info}, without the bucket tables. */
@@ -137,12 +183,19 @@ public record Api(String base, String apiKey, Duration timeout, HttpClient clien
         return get("/coordinator_status").orFail("/coordinator_status").params();
     }
 
-    /** Returns the value of one series from {@code /metrics}. The series is the metric name followed by its labels, if it has any. */
+    /**
+     * Returns the value of one series from {@code /metrics}. The series is the metric name followed
+     * by its labels, if it has any.
+     */
     public double metric(String series) throws IOException {
-        return get("/metrics").orFail("/metrics").text().lines()
+        return get("/metrics")
+                .orFail("/metrics")
+                .text()
+                .lines()
                 .filter(line -> line.startsWith(series + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
-                .findFirst().orElseThrow();
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Posts a request that must succeed, and returns the {@code params} of its response. */

@@ -8,7 +8,10 @@ public final class RequestBodies {
 
     private RequestBodies() {}
 
-    /** Returns the entries of both maps. If a key is in both, the value from {@code overrides} is used. */
+    /**
+     * Returns the entries of both maps. If a key is in both, the value from {@code overrides} is
+     * used.
+     */
     public static Map<String, Object> merge(Map<String, ?> base, Map<String, ?> overrides) {
         var merged = new HashMap<String, Object>(base);
         merged.putAll(overrides);

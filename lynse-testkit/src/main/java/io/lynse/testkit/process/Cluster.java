@@ -3,6 +3,7 @@ package io.lynse.testkit.process;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of real processes. Its {@code cluster.json}, data directories and logs are in one folder. Not thread-safe.
+ * A cluster of real processes. Its {@code cluster.json}, data directories and logs are in one
+ * folder. Not thread-safe.
  *
  * <pre>{@code
  * try (Cluster cluster = Cluster.builder("my-test").group("a", "b").metadataOwners("a").build()) {
@@ -33,15 +35,24 @@ public final class Cluster implements AutoCloseable {
     private final List<List<String>> groups;
     private final List<String> coordinatorNames;
 
-    /** @param nodes shard nodes first, then coordinators */
-    Cluster(Path directory, List<Node> nodes, List<List<String>> groups, List<String> coordinatorNames) {
+    /**
+     * @param nodes shard nodes first, then coordinators
+     */
+    Cluster(
+            Path directory,
+            List<Node> nodes,
+            List<List<String>> groups,
+            List<String> coordinatorNames) {
         this.directory = directory;
         this.groups = List.copyOf(groups);
         this.coordinatorNames = new ArrayList<>(coordinatorNames);
         nodes.forEach(this::add);
     }
 
-    /** Returns a builder for a cluster in the {@linkplain Repository#freshDirectory fresh folder} with this name. */
+    /**
+     * Returns a builder for a cluster in the {@linkplain Repository#freshDirectory fresh folder}
+     * with this name.
+     */
     public static ClusterBuilder builder(String folderName) throws IOException {
         return builder(Repository.freshDirectory(folderName));
     }
@@ -57,7 +68,10 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
-    /** Starts the shard nodes, then starts the coordinators when the shard nodes are ready. Waits until all are ready. */
+    /**
+     * Starts the shard nodes, then starts the coordinators when the shard nodes are ready. Waits
+     * until all are ready.
+     */
     public Cluster startShardsFirst() throws IOException {
         for (List<Node> stage : List.of(shards(), coordinators())) {
             for (Node node : stage) node.start();
@@ -79,12 +93,35 @@ public final class Cluster implements AutoCloseable {
 
     /** Retries a write until it succeeds. It has enough rows to reach every group. */
     private Cluster awaitWritable() {
-        await().atMost(WRITABLE_TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            boolean created = succeeds("/create_database", Map.of("database_name", "probe"))
-                    && succeeds("/required_collection", Map.of("database_name", "probe", "collection_name", "rows", "dim", 1));
-            return created && succeeds("/upsert", Map.of("database_name", "probe", "collection_name", "rows",
-                    "ids", IntStream.range(0, 16).boxed().toList(), "vectors", Collections.nCopies(16, List.of(1.0))));
-        });
+        await().atMost(WRITABLE_TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            boolean created =
+                                    succeeds("/create_database", Map.of("database_name", "probe"))
+                                            && succeeds(
+                                                    "/required_collection",
+                                                    Map.of(
+                                                            "database_name",
+                                                            "probe",
+                                                            "collection_name",
+                                                            "rows",
+                                                            "dim",
+                                                            1));
+                            return created
+                                    && succeeds(
+                                            "/upsert",
+                                            Map.of(
+                                                    "database_name",
+                                                    "probe",
+                                                    "collection_name",
+                                                    "rows",
+                                                    "ids",
+                                                    IntStream.range(0, 16).boxed().toList(),
+                                                    "vectors",
+                                                    Collections.nCopies(16, List.of(1.0))));
+                        });
         return this;
     }
 
@@ -96,7 +133,10 @@ public final class Cluster implements AutoCloseable {
         order.forEach(Node::kill);
     }
 
-    /** Adds a coordinator on a free loopback port, without starting it. The builder's settings do not apply to it. */
+    /**
+     * Adds a coordinator on a free loopback port, without starting it. The builder's settings do
+     * not apply to it.
+     */
     public Node addCoordinator(String name, String... flags) {
         add(Node.coordinator(name, FreePorts.find(1).getFirst(), directory, flags));
         coordinatorNames.add(name);
@@ -104,18 +144,26 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void add(Node node) {
-        if (nodesByName.putIfAbsent(node.name(), node) != null) throw new IllegalArgumentException("duplicate node name: " + node.name());
+        if (nodesByName.putIfAbsent(node.name(), node) != null) {
+            throw new IllegalArgumentException("duplicate node name: " + node.name());
+        }
     }
 
-    /** Replaces a stopped node with one that has other environment variables. Returns the new node, which is not started. */
+    /**
+     * Replaces a stopped node with one that has other environment variables. Returns the new node,
+     * which is not started.
+     */
     public Node reconfigure(String name, Map<String, String> environment) {
-        if (node(name).isAlive()) throw new IllegalStateException("cannot reconfigure " + name + " while it is running");
+        if (node(name).isAlive()) {
+            throw new IllegalStateException("cannot reconfigure " + name + " while it is running");
+        }
         nodesByName.put(name, node(name).withEnvironment(environment));
         return node(name);
     }
 
     public Node node(String name) {
-        return Objects.requireNonNull(nodesByName.get(name), () -> "no node " + name + " among " + nodesByName.keySet());
+        return Objects.requireNonNull(
+                nodesByName.get(name), () -> "no node " + name + " among " + nodesByName.keySet());
     }
 
     /** Returns the shard nodes, then the coordinators. */
@@ -128,12 +176,16 @@ public final class Cluster implements AutoCloseable {
         return nodes().stream().filter(node -> !coordinatorNames.contains(node.name())).toList();
     }
 
-    /** Returns the members of a group as {@code cluster.json} lists them, the initial primary first. */
+    /**
+     * Returns the members of a group as {@code cluster.json} lists them, the initial primary first.
+     */
     public List<Node> members(int group) {
         return groups.get(group).stream().map(this::node).toList();
     }
 
-    /** Returns the initial primary of a group. After a failover, another member can be the primary. */
+    /**
+     * Returns the initial primary of a group. After a failover, another member can be the primary.
+     */
     public Node primary(int group) {
         return members(group).getFirst();
     }

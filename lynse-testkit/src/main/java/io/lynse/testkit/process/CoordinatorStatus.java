@@ -2,9 +2,10 @@ package io.lynse.testkit.process;
 
 import static org.awaitility.Awaitility.await;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
-import tools.jackson.databind.JsonNode;
 
 /** Queries the leadership state of a coordinator through {@code /coordinator_status}. */
 public final class CoordinatorStatus {
@@ -32,13 +33,18 @@ public final class CoordinatorStatus {
     }
 
     public static void awaitRole(Node coordinator, String role) {
-        await().atMost(TIMEOUT).pollInterval(POLL_INTERVAL).until(() -> status(coordinator).path("role").asString().equals(role));
+        await().atMost(TIMEOUT)
+                .pollInterval(POLL_INTERVAL)
+                .until(() -> status(coordinator).path("role").asString().equals(role));
     }
 
     /** Waits until the coordinator is the leader, and returns how long that took. */
     public static Duration awaitLeadership(Node coordinator) {
         long startNanos = System.nanoTime();
-        await().atMost(TIMEOUT).pollDelay(Duration.ZERO).pollInterval(POLL_INTERVAL).until(() -> isLeader(coordinator));
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL_INTERVAL)
+                .until(() -> isLeader(coordinator));
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 }

@@ -1,5 +1,7 @@
 package io.lynse.testkit.process;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,12 +16,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds free HTTP ports whose gRPC port (10000 higher) is also free. Both are below the ephemeral port range (32768 and up), so no outgoing connection can take one between the check and the node's start.
+ * Finds free HTTP ports whose gRPC port (10000 higher) is also free. Both are below the ephemeral
+ * port range (32768 and up), so no outgoing connection can take one between the check and the
+ * node's start.
  *
- * <p>Each port is handed out once, across all test JVMs on the machine. A file lock reserves it until the JVM exits. Otherwise another test could take the port of a node that was killed and not yet restarted.
+ * <p>Each port is handed out once, across all test JVMs on the machine. A file lock reserves it
+ * until the JVM exits. Otherwise another test could take the port of a node that was killed and not
+ * yet restarted.
  */
 public final class FreePorts {
 
@@ -28,7 +33,10 @@ public final class FreePorts {
     private static final int GRPC_OFFSET = 10_000;
     private static final int ATTEMPTS = 10_000;
 
-    private static final Path LOCKS = Path.of(System.getProperty("java.io.tmpdir"), "lynse-test-ports-" + System.getProperty("user.name"));
+    private static final Path LOCKS =
+            Path.of(
+                    System.getProperty("java.io.tmpdir"),
+                    "lynse-test-ports-" + System.getProperty("user.name"));
     private static final Map<Integer, FileLock> HELD_LOCKS = new HashMap<>();
 
     private FreePorts() {}
@@ -40,13 +48,21 @@ public final class FreePorts {
             int port = random.nextInt(LOWEST, HIGHEST);
             if (!HELD_LOCKS.containsKey(port) && tryReserve(port)) found.add(port);
         }
-        if (found.size() < count) throw new IllegalStateException("found only " + found.size() + " free ports");
+        if (found.size() < count) {
+            throw new IllegalStateException("found only " + found.size() + " free ports");
+        }
         return List.copyOf(found);
     }
 
-    /** Reserves an HTTP port and its gRPC port until this JVM exits. Returns false if either is unavailable. */
+    /**
+     * Reserves an HTTP port and its gRPC port until this JVM exits. Returns false if either is
+     * unavailable.
+     */
     public static synchronized boolean tryReserve(int port) {
-        return holdLock(port) && holdLock(port + GRPC_OFFSET) && isFree(port) && isFree(port + GRPC_OFFSET);
+        return holdLock(port)
+                && holdLock(port + GRPC_OFFSET)
+                && isFree(port)
+                && isFree(port + GRPC_OFFSET);
     }
 
     private static boolean holdLock(int port) {
@@ -60,7 +76,11 @@ public final class FreePorts {
     private static @Nullable FileLock lock(int port) {
         try {
             Files.createDirectories(LOCKS);
-            FileChannel file = FileChannel.open(LOCKS.resolve(Integer.toString(port)), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileChannel file =
+                    FileChannel.open(
+                            LOCKS.resolve(Integer.toString(port)),
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.WRITE);
             FileLock fileLock = file.tryLock();
             if (fileLock == null) file.close();
             return fileLock;

@@ -1,6 +1,9 @@
 package io.lynse.testkit.process;
 
 import io.lynse.testkit.http.Api;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** One node across restarts. Its address, directory and flags stay the same. Not thread-safe. */
 public final class Node implements AutoCloseable {
@@ -18,7 +20,8 @@ public final class Node implements AutoCloseable {
     /**
      * The address on which a node listens.
      *
-     * @param commandPrefix the command prefix that enters the node's network namespace; empty for the host's network
+     * @param commandPrefix the command prefix that enters the node's network namespace; empty for
+     *     the host's network
      */
     public record Address(String host, int port, List<String> commandPrefix) {
 
@@ -35,7 +38,8 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    public static final Map<String, String> FAST_START_ENVIRONMENT = Map.of("LYNSE_JAVA_OPTS", LynseProcess.FAST_START_OPTIONS);
+    public static final Map<String, String> FAST_START_ENVIRONMENT =
+            Map.of("LYNSE_JAVA_OPTS", LynseProcess.FAST_START_OPTIONS);
 
     private final String name;
     private final Address address;
@@ -44,7 +48,12 @@ public final class Node implements AutoCloseable {
     private final Map<String, String> variables;
     private @Nullable LynseProcess process;
 
-    private Node(String name, Address address, Path directory, List<String> arguments, Map<String, String> variables) {
+    private Node(
+            String name,
+            Address address,
+            Path directory,
+            List<String> arguments,
+            Map<String, String> variables) {
         this.name = name;
         this.address = address;
         this.directory = directory;
@@ -52,7 +61,10 @@ public final class Node implements AutoCloseable {
         this.variables = Map.copyOf(variables);
     }
 
-    /** Returns a shard node, which is also a standalone server. Its data is in {@code DIRECTORY/data/NAME}. */
+    /**
+     * Returns a shard node, which is also a standalone server. Its data is in {@code
+     * DIRECTORY/data/NAME}.
+     */
     public static Node shard(String name, int port, Path directory, String... flags) {
         return shard(name, Address.loopback(port), directory, flags);
     }
@@ -67,7 +79,12 @@ public final class Node implements AutoCloseable {
     }
 
     static Node coordinator(Address address, Path directory, String... flags) {
-        return server("coordinator", address, directory, coordinatorArguments("./cluster_state.cache.json"), flags);
+        return server(
+                "coordinator",
+                address,
+                directory,
+                coordinatorArguments("./cluster_state.cache.json"),
+                flags);
     }
 
     /** Returns one of several coordinators, with its own cache file. */
@@ -76,23 +93,51 @@ public final class Node implements AutoCloseable {
     }
 
     static Node coordinator(String name, Address address, Path directory, String... flags) {
-        return server(name, address, directory, coordinatorArguments("./" + name + ".cache.json"), flags);
+        return server(
+                name, address, directory, coordinatorArguments("./" + name + ".cache.json"), flags);
     }
 
     private static List<String> coordinatorArguments(String cache) {
-        return List.of("--role", "coordinator", "--cluster-config", "./cluster.json", "--cluster-state", cache);
+        return List.of(
+                "--role",
+                "coordinator",
+                "--cluster-config",
+                "./cluster.json",
+                "--cluster-state",
+                cache);
     }
 
-    /** Returns a node from a documented command line, such as {@code lynse serve --port PORT ...}. */
+    /**
+     * Returns a node from a documented command line, such as {@code lynse serve --port PORT ...}.
+     */
     public static Node fromCommandLine(String command, Path directory) {
         List<String> words = List.of(command.strip().split("\\s+"));
-        if (!words.getFirst().equals("lynse")) throw new IllegalArgumentException("not a lynse command: " + command);
+        if (!words.getFirst().equals("lynse")) {
+            throw new IllegalArgumentException("not a lynse command: " + command);
+        }
         int port = Integer.parseInt(words.get(words.indexOf("--port") + 1));
-        return new Node("port-" + port, Address.loopback(port), directory, words.subList(1, words.size()), FAST_START_ENVIRONMENT);
+        return new Node(
+                "port-" + port,
+                Address.loopback(port),
+                directory,
+                words.subList(1, words.size()),
+                FAST_START_ENVIRONMENT);
     }
 
-    private static Node server(String name, Address address, Path directory, List<String> roleArguments, String... flags) {
-        var arguments = new ArrayList<>(List.of("serve", "--host", address.host, "--port", Integer.toString(address.port)));
+    private static Node server(
+            String name,
+            Address address,
+            Path directory,
+            List<String> roleArguments,
+            String... flags) {
+        var arguments =
+                new ArrayList<>(
+                        List.of(
+                                "serve",
+                                "--host",
+                                address.host,
+                                "--port",
+                                Integer.toString(address.port)));
         arguments.addAll(roleArguments);
         Collections.addAll(arguments, flags);
         return new Node(name, address, directory, arguments, FAST_START_ENVIRONMENT);
@@ -105,11 +150,18 @@ public final class Node implements AutoCloseable {
 
     /** Returns a copy of this node with additional command-line flags. */
     public Node withFlags(String... flags) {
-        return new Node(name, address, directory, Stream.concat(arguments.stream(), Stream.of(flags)).toList(), variables);
+        return new Node(
+                name,
+                address,
+                directory,
+                Stream.concat(arguments.stream(), Stream.of(flags)).toList(),
+                variables);
     }
 
     public Node start() throws IOException {
-        if (process != null && process.isAlive()) throw new IllegalStateException(name + " is already running");
+        if (process != null && process.isAlive()) {
+            throw new IllegalStateException(name + " is already running");
+        }
         process = LynseProcess.start(name, directory, variables, address.commandPrefix, arguments);
         return this;
     }

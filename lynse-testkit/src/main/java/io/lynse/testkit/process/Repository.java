@@ -17,7 +17,9 @@ public final class Repository {
         return Files.exists(working.resolve("bin/lynse")) ? working : working.resolveSibling("");
     }
 
-    /** Returns an empty directory under {@code target/}. It is kept after the run, with its logs. */
+    /**
+     * Returns an empty directory under {@code target/}. It is kept after the run, with its logs.
+     */
     public static Path freshDirectory(String name) throws IOException {
         Path directory = root().resolve("lynse-cluster-tests/target/processes").resolve(name);
         deleteAll(directory);
@@ -28,13 +30,15 @@ public final class Repository {
     public static void deleteAll(Path directory) throws IOException {
         if (!Files.exists(directory)) return;
         try (var paths = Files.walk(directory)) {
-            paths.sorted(Comparator.reverseOrder()).forEach(path -> {
-                try {
-                    Files.delete(path);
-                } catch (IOException failure) {
-                    throw new UncheckedIOException(failure);
-                }
-            });
+            paths.sorted(Comparator.reverseOrder())
+                    .forEach(
+                            path -> {
+                                try {
+                                    Files.delete(path);
+                                } catch (IOException failure) {
+                                    throw new UncheckedIOException(failure);
+                                }
+                            });
         }
     }
 }

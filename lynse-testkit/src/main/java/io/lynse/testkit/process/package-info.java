@@ -1,4 +1,7 @@
-/** Starts nodes and clusters as real processes through {@code bin/lynse}, and provides their ports, folders and certificates. */
+/**
+ * Starts nodes and clusters as real processes through {@code bin/lynse}, and provides their ports,
+ * folders and certificates.
+ */
 @NullMarked
 package io.lynse.testkit.process;
 

@@ -7,13 +7,7 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,9 +16,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import tools.jackson.databind.JsonNode;
 
-/** Sends the largest allowed request bodies through a coordinator to two groups. Every process has a 512 MB heap ({@link LynseProcess#FIXED_MEMORY}). Each request must either complete or be rejected with nothing written. Afterwards, no process may still hold request memory or have run out of memory. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Sends the largest allowed request bodies through a coordinator to two groups. Every process has a
+ * 512 MB heap ({@link LynseProcess#FIXED_MEMORY}). Each request must either complete or be rejected
+ * with nothing written. Afterwards, no process may still hold request memory or have run out of
+ * memory.
+ */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeBodiesE2E {
@@ -34,14 +42,24 @@ class LargeBodiesE2E {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
-    /** Default settings, except that the off-heap budget admits one 512 MB body at a time, regardless of the machine's size. */
-    private static final Map<String, String> ENVIRONMENT = Map.of("LYNSE_HTTP_REQUEST_MEMORY", "900MB");
+    /**
+     * Default settings, except that the off-heap budget admits one 512 MB body at a time,
+     * regardless of the machine's size.
+     */
+    private static final Map<String, String> ENVIRONMENT =
+            Map.of("LYNSE_HTTP_REQUEST_MEMORY", "900MB");
 
     private Cluster cluster;
 
     @BeforeAll
     void start() throws IOException {
-        cluster = Cluster.builder("large-bodies").singleNodeGroups(2).environment(ENVIRONMENT).build().start().awaitServing();
+        cluster =
+                Cluster.builder("large-bodies")
+                        .singleNodeGroups(2)
+                        .environment(ENVIRONMENT)
+                        .build()
+                        .start()
+                        .awaitServing();
         cluster.api().callWithRetry("/create_database", Map.of("database_name", "d"));
     }
 
@@ -53,10 +71,19 @@ class LargeBodiesE2E {
     @AfterEach
     void assertMemoryReleasedAndNoErrors() throws IOException {
         for (Node node : cluster.nodes()) {
-            await().atMost(TIMEOUT).until(() -> metrics(node), text -> text.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0")
-                    && text.contains("lynse_request_memory_bytes{kind=\"off_heap\"} 0.0"));
+            await().atMost(TIMEOUT)
+                    .until(
+                            () -> metrics(node),
+                            text ->
+                                    text.contains("lynse_request_memory_bytes{kind=\"heap\"} 0.0")
+                                            && text.contains(
+                                                    "lynse_request_memory_bytes{kind=\"off_heap\"}"
+                                                            + " 0.0"));
             assertThat(node.isAlive()).as(node.name()).isTrue();
-            assertThat(node.output()).as(node.name()).doesNotContain("OutOfMemory").doesNotContain("\"level\":\"ERROR\"");
+            assertThat(node.output())
+                    .as(node.name())
+                    .doesNotContain("OutOfMemory")
+                    .doesNotContain("\"level\":\"ERROR\"");
         }
     }
 
@@ -66,10 +93,17 @@ class LargeBodiesE2E {
         String name = collection(route.substring(1), 384);
         var rows = new NumberedRows(FIRST_ID, ROWS, 384);
         ApiResponse written = write(route, name, rows);
-        for (int retries = 0; written.status() == 503 && written.isMetadataUnavailable() && retries < 20; retries++) written = write(route, name, rows); // nothing was written
+        // Nothing was written.
+        for (int retries = 0;
+                written.status() == 503 && written.isMetadataUnavailable() && retries < 20;
+                retries++) {
+            written = write(route, name, rows);
+        }
         assertThat(written.status()).isEqualTo(200);
         assertThat(rowCount(name)).isEqualTo(ROWS);
-        if (!route.equals("/bulk_add_binary")) assertStored(name, rows, 0, 1, 2, 3, 49_999, 77_777, ROWS - 1);
+        if (!route.equals("/bulk_add_binary")) {
+            assertStored(name, rows, 0, 1, 2, 3, 49_999, 77_777, ROWS - 1);
+        }
     }
 
     @Test
@@ -77,7 +111,8 @@ class LargeBodiesE2E {
         String name = collection("huge", 1_342); // 100,000 rows, 511.9 MiB
         var batches = new ArrayList<NumberedRows>();
         for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST_ID + i * ROWS, ROWS, 1_342));
-        assertEachIsWrittenOrRejected(name, batches, batch -> write("/add_records_binary", name, batch));
+        assertEachIsWrittenOrRejected(
+                name, batches, batch -> write("/add_records_binary", name, batch));
     }
 
     /** Half of each body is text, so the fields are as large as the vectors. */
@@ -86,8 +121,10 @@ class LargeBodiesE2E {
         String name = collection("json", 160);
         var batches = new ArrayList<NumberedRows>();
         for (int i = 0; i < 4; i++) batches.add(new NumberedRows(FIRST_ID + i * ROWS, ROWS, 160));
-        assertThat(batches.getFirst().json("d", name, 1_350).size()).isBetween(260_000_000L, 256L << 20);
-        assertEachIsWrittenOrRejected(name, batches, batch -> send("/add", batch.json("d", name, 1_350)));
+        assertThat(batches.getFirst().json("d", name, 1_350).size())
+                .isBetween(260_000_000L, 256L << 20);
+        assertEachIsWrittenOrRejected(
+                name, batches, batch -> send("/add", batch.json("d", name, 1_350)));
     }
 
     @Test
@@ -95,20 +132,41 @@ class LargeBodiesE2E {
         String name = collection("read", 384);
         var rows = new NumberedRows(FIRST_ID, ROWS, 384);
         assertThat(write("/add_records_binary", name, rows).status()).isEqualTo(200);
-        JsonNode ids = cluster.api().withTimeout(REQUEST_TIMEOUT).call("/query", Map.of("database_name", "d", "collection_name", name, "return_ids_only", true)).get("result");
+        JsonNode ids =
+                cluster.api()
+                        .withTimeout(REQUEST_TIMEOUT)
+                        .call(
+                                "/query",
+                                Map.of(
+                                        "database_name",
+                                        "d",
+                                        "collection_name",
+                                        name,
+                                        "return_ids_only",
+                                        true))
+                        .get("result");
         assertThat(ids.size()).isEqualTo(ROWS);
-        assertThat(cluster.api().withTimeout(REQUEST_TIMEOUT).responseSize("/query_vectors", Map.of("database_name", "d", "collection_name", name))).isGreaterThan(ROWS * 384L * 7);
+        assertThat(
+                        cluster.api()
+                                .withTimeout(REQUEST_TIMEOUT)
+                                .responseSize(
+                                        "/query_vectors",
+                                        Map.of("database_name", "d", "collection_name", name)))
+                .isGreaterThan(ROWS * 384L * 7);
     }
 
     private interface BatchSender {
         ApiResponse send(NumberedRows batch) throws IOException;
     }
 
-    private void assertEachIsWrittenOrRejected(String collection, List<NumberedRows> batches, BatchSender sender) throws Exception {
+    private void assertEachIsWrittenOrRejected(
+            String collection, List<NumberedRows> batches, BatchSender sender) throws Exception {
         int done = 0;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var responses = new ArrayList<Future<ApiResponse>>();
-            for (NumberedRows batch : batches) responses.add(threads.submit(() -> sender.send(batch)));
+            for (NumberedRows batch : batches) {
+                responses.add(threads.submit(() -> sender.send(batch)));
+            }
             for (int i = 0; i < batches.size(); i++) {
                 ApiResponse response = responses.get(i).get();
                 assertThat(response.status()).as("%s", response).isIn(200, 429);
@@ -122,33 +180,69 @@ class LargeBodiesE2E {
     }
 
     private String collection(String name, int dimension) throws IOException {
-        cluster.api().callWithRetry("/required_collection", Map.of("database_name", "d", "collection_name", name, "dim", dimension));
+        cluster.api()
+                .callWithRetry(
+                        "/required_collection",
+                        Map.of("database_name", "d", "collection_name", name, "dim", dimension));
         return name;
     }
 
-    private ApiResponse write(String route, String collection, NumberedRows rows) throws IOException {
-        String ids = route.equals("/bulk_add_binary") ? "" : "&return_ids=false&ids_encoding=range&ids_start=" + rows.first();
+    private ApiResponse write(String route, String collection, NumberedRows rows)
+            throws IOException {
+        String ids =
+                route.equals("/bulk_add_binary")
+                        ? ""
+                        : "&return_ids=false&ids_encoding=range&ids_start=" + rows.first();
         return send(
-                route + "?database_name=d&collection_name=" + collection + "&dim=" + rows.dimension() + "&n_vectors=" + rows.count() + ids, rows.binary());
+                route
+                        + "?database_name=d&collection_name="
+                        + collection
+                        + "&dim="
+                        + rows.dimension()
+                        + "&n_vectors="
+                        + rows.count()
+                        + ids,
+                rows.binary());
     }
 
     private ApiResponse send(String path, StreamedBody body) throws IOException {
-        return cluster.api().withTimeout(REQUEST_TIMEOUT).postStream(path, body.contentType(), body::open, body.size());
+        return cluster.api()
+                .withTimeout(REQUEST_TIMEOUT)
+                .postStream(path, body.contentType(), body::open, body.size());
     }
 
     private long rowCount(String collection) throws IOException {
-        return cluster.api().call("/collection_shape", Map.of("database_name", "d", "collection_name", collection)).at("/shape/0").longValue();
+        return cluster.api()
+                .call(
+                        "/collection_shape",
+                        Map.of("database_name", "d", "collection_name", collection))
+                .at("/shape/0")
+                .longValue();
     }
 
-    private void assertStored(String collection, NumberedRows rows, int... positions) throws IOException {
+    private void assertStored(String collection, NumberedRows rows, int... positions)
+            throws IOException {
         var ids = new ArrayList<Integer>();
         for (int position : positions) ids.add(rows.first() + position);
-        JsonNode triple = cluster.api().call("/query_vectors", Map.of("database_name", "d", "collection_name", collection, "filter_ids", ids)).get("result");
+        JsonNode triple =
+                cluster.api()
+                        .call(
+                                "/query_vectors",
+                                Map.of(
+                                        "database_name",
+                                        "d",
+                                        "collection_name",
+                                        collection,
+                                        "filter_ids",
+                                        ids))
+                        .get("result");
         for (int i = 0; i < positions.length; i++) {
             assertThat(triple.get(1).get(i).intValue()).isEqualTo(ids.get(i));
             assertThat(triple.get(0).get(i).size()).isEqualTo(rows.dimension());
             for (int component : new int[] {0, 1, rows.dimension() - 1}) {
-                assertThat(triple.get(0).get(i).get(component).floatValue()).as("row %d", ids.get(i)).isEqualTo(rows.component(positions[i], component));
+                assertThat(triple.get(0).get(i).get(component).floatValue())
+                        .as("row %d", ids.get(i))
+                        .isEqualTo(rows.component(positions[i], component));
             }
         }
     }

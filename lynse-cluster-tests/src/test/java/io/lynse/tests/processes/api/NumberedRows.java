@@ -16,7 +16,10 @@ record NumberedRows(int first, int count, int dimension) {
 
     private static final int DIGITS = 100_000;
 
-    /** Returns a component of a row's vector. Component 0 is the id, and the others are derived from the row and the component index. */
+    /**
+     * Returns a component of a row's vector. Component 0 is the id, and the others are derived from
+     * the row and the component index.
+     */
     float component(int position, int component) {
         return component == 0 ? first + position : digits(position, component) / (float) DIGITS;
     }
@@ -27,12 +30,18 @@ record NumberedRows(int first, int count, int dimension) {
 
     /** Returns a binary body with only the vectors. */
     StreamedBody binary() {
-        return new StreamedBody("application/octet-stream", (long) count * dimension * Float.BYTES, () -> IntStream.range(0, count).mapToObj(this::vector));
+        return new StreamedBody(
+                "application/octet-stream",
+                (long) count * dimension * Float.BYTES,
+                () -> IntStream.range(0, count).mapToObj(this::vector));
     }
 
     private byte[] vector(int position) {
-        ByteBuffer row = ByteBuffer.allocate(dimension * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        for (int component = 0; component < dimension; component++) row.putFloat(component(position, component));
+        ByteBuffer row =
+                ByteBuffer.allocate(dimension * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        for (int component = 0; component < dimension; component++) {
+            row.putFloat(component(position, component));
+        }
         return row.array();
     }
 
@@ -40,17 +49,42 @@ record NumberedRows(int first, int count, int dimension) {
     StreamedBody json(String database, String collection, int textLength) {
         byte[] field = ascii("{\"text\":\"" + "x".repeat(textLength) + "\"}");
         byte[][] delimiters = {
-            ascii("{\"database_name\":\"" + database + "\",\"collection_name\":\"" + collection + "\",\"ids\":["), ascii("],\"fields\":["), ascii("],\"vectors\":["), ascii("]}")};
-        long size = list(position -> ascii(Integer.toString(first + position))).size + list(position -> field).size + list(this::vectorText).size;
+            ascii(
+                    "{\"database_name\":\""
+                            + database
+                            + "\",\"collection_name\":\""
+                            + collection
+                            + "\",\"ids\":["),
+            ascii("],\"fields\":["),
+            ascii("],\"vectors\":["),
+            ascii("]}")
+        };
+        long size =
+                list(position -> ascii(Integer.toString(first + position))).size
+                        + list(position -> field).size
+                        + list(this::vectorText).size;
         for (byte[] piece : delimiters) size += piece.length;
-        return new StreamedBody("application/json", size, () -> Stream.of(
-                Stream.of(delimiters[0]), list(position -> ascii(Integer.toString(first + position))).pieces(), Stream.of(delimiters[1]), list(position -> field).pieces(),
-                Stream.of(delimiters[2]), list(this::vectorText).pieces(), Stream.of(delimiters[3])).flatMap(pieces -> pieces));
+        return new StreamedBody(
+                "application/json",
+                size,
+                () ->
+                        Stream.of(
+                                        Stream.of(delimiters[0]),
+                                        list(position -> ascii(Integer.toString(first + position)))
+                                                .pieces(),
+                                        Stream.of(delimiters[1]),
+                                        list(position -> field).pieces(),
+                                        Stream.of(delimiters[2]),
+                                        list(this::vectorText).pieces(),
+                                        Stream.of(delimiters[3]))
+                                .flatMap(pieces -> pieces));
     }
 
     private byte[] vectorText(int position) {
         var row = new StringBuilder(8 * dimension + 2).append('[').append(first + position);
-        for (int component = 1; component < dimension; component++) row.append(",0.").append(digits(position, component));
+        for (int component = 1; component < dimension; component++) {
+            row.append(",0.").append(digits(position, component));
+        }
         return ascii(row.append(']').toString());
     }
 
@@ -58,7 +92,13 @@ record NumberedRows(int first, int count, int dimension) {
     private record Values(IntFunction<byte[]> value, int count, long size) {
         Stream<byte[]> pieces() {
             byte[] comma = ascii(",");
-            return IntStream.range(0, count).boxed().flatMap(position -> position == 0 ? Stream.of(value.apply(position)) : Stream.of(comma, value.apply(position)));
+            return IntStream.range(0, count)
+                    .boxed()
+                    .flatMap(
+                            position ->
+                                    position == 0
+                                            ? Stream.of(value.apply(position))
+                                            : Stream.of(comma, value.apply(position)));
         }
     }
 

@@ -18,16 +18,17 @@ record StreamedBody(String contentType, long size, Supplier<Stream<byte[]>> piec
 
     InputStream open() {
         Iterator<byte[]> remaining = pieces.get().iterator();
-        return new SequenceInputStream(new Enumeration<>() {
-            @Override
-            public boolean hasMoreElements() {
-                return remaining.hasNext();
-            }
+        return new SequenceInputStream(
+                new Enumeration<>() {
+                    @Override
+                    public boolean hasMoreElements() {
+                        return remaining.hasNext();
+                    }
 
-            @Override
-            public InputStream nextElement() {
-                return new ByteArrayInputStream(remaining.next());
-            }
-        });
+                    @Override
+                    public InputStream nextElement() {
+                        return new ByteArrayInputStream(remaining.next());
+                    }
+                });
     }
 }

@@ -1,4 +1,7 @@
-/** Tests the guarantees of the HTTP API: input validation, consistency, idempotency and large bodies. */
+/**
+ * Tests the guarantees of the HTTP API: input validation, consistency, idempotency and large
+ * bodies.
+ */
 @NullMarked
 package io.lynse.tests.processes.api;
 

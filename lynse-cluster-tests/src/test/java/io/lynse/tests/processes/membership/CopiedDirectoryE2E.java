@@ -9,6 +9,14 @@ import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.Traffic;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,13 +24,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
-/** Tests the documented way to rebuild a stale replica from a copy of the primary's data directory, while clients write. */
+/**
+ * Tests the documented way to rebuild a stale replica from a copy of the primary's data directory,
+ * while clients write.
+ */
 class CopiedDirectoryE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
@@ -57,10 +63,15 @@ class CopiedDirectoryE2E {
             awaitRequests(traffic, ROWS_BEFORE); // writes that the copy does not have
 
             replica.start().awaitReady();
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
-                assertThat(node(replica).path("state").asString()).isEqualTo("copied_node");
-                assertThat(node(replica).path("reason").asString()).contains(primary.uri(), "--adopt-copy");
-            });
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .untilAsserted(
+                            () -> {
+                                assertThat(node(replica).path("state").asString())
+                                        .isEqualTo("copied_node");
+                                assertThat(node(replica).path("reason").asString())
+                                        .contains(primary.uri(), "--adopt-copy");
+                            });
             assertThat(group.state(replica)).isEqualTo("stale");
             replica.stop();
 
@@ -68,14 +79,17 @@ class CopiedDirectoryE2E {
             try (adopted) {
                 adopted.start().awaitReady();
                 group.awaitState(adopted, "active");
-                assertThat(node(adopted).path("node_id").asString()).isNotEqualTo(node(primary).path("node_id").asString());
+                assertThat(node(adopted).path("node_id").asString())
+                        .isNotEqualTo(node(primary).path("node_id").asString());
                 // The flag can remain set, because the next start finds nothing to adopt.
                 String id = node(adopted).path("node_id").asString();
                 adopted.stop();
                 adopted.start().awaitReady();
                 group.awaitState(adopted, "active");
                 assertThat(node(adopted).path("node_id").asString()).isEqualTo(id);
-                assertThat(adopted.output()).as("the replica caught up from the log").doesNotContain("copy replaced by fetched files");
+                assertThat(adopted.output())
+                        .as("the replica caught up from the log")
+                        .doesNotContain("copy replaced by fetched files");
 
                 primary.kill();
                 group.awaitState(adopted, "primary");
@@ -98,16 +112,28 @@ class CopiedDirectoryE2E {
             copy.start().awaitReady();
             ApiResponse rejected = group.sendCommand("add-replica", added);
             assertThat(rejected.status()).as("%s", rejected).isEqualTo(409);
-            assertThat(rejected.error()).contains("a copy of the data directory of " + owner.uri(), "--adopt-copy");
+            assertThat(rejected.error())
+                    .contains("a copy of the data directory of " + owner.uri(), "--adopt-copy");
         }
         Node adopted = withAdoptCopy(copy);
         try (adopted) {
             adopted.start().awaitReady();
             group.awaitCommand("add-replica", added);
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> info().at("/shard_groups/1/replicas/0/state").asString().equals("active"));
-            assertThat(Files.list(adopted.dataDirectory()).map(file -> file.getFileName().toString())).anyMatch(name -> name.startsWith("metadata.of-"));
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(
+                            () ->
+                                    info().at("/shard_groups/1/replicas/0/state")
+                                            .asString()
+                                            .equals("active"));
+            assertThat(
+                            Files.list(adopted.dataDirectory())
+                                    .map(file -> file.getFileName().toString()))
+                    .anyMatch(name -> name.startsWith("metadata.of-"));
             JsonNode owners = group.api().coordinatorStatus();
-            assertThat(owners.toString()).contains(owner.uri()).doesNotContain("copied data directory");
+            assertThat(owners.toString())
+                    .contains(owner.uri())
+                    .doesNotContain("copied data directory");
             group.awaitCommand("switchover", Map.of("group", "sg1"));
         }
     }
@@ -120,7 +146,8 @@ class CopiedDirectoryE2E {
 
     private static void awaitRequests(Traffic traffic, int more) {
         int before = traffic.requests();
-        await().atMost(TIMEOUT).until(() -> traffic.requests() >= before + more || !traffic.isAlive());
+        await().atMost(TIMEOUT)
+                .until(() -> traffic.requests() >= before + more || !traffic.isAlive());
     }
 
     private JsonNode info() throws IOException {
@@ -128,10 +155,17 @@ class CopiedDirectoryE2E {
     }
 
     private JsonNode node(Node target) throws IOException {
-        return info().at("/shard_groups/0/nodes").valueStream().filter(status -> status.path("uri").asString().equals(target.uri())).findFirst().orElseThrow();
+        return info().at("/shard_groups/0/nodes")
+                .valueStream()
+                .filter(status -> status.path("uri").asString().equals(target.uri()))
+                .findFirst()
+                .orElseThrow();
     }
 
-    /** Copies the data directory atomically, like a disk snapshot. Files copied from a running node would be inconsistent, and the replica would then be rebuilt. */
+    /**
+     * Copies the data directory atomically, like a disk snapshot. Files copied from a running node
+     * would be inconsistent, and the replica would then be rebuilt.
+     */
     private static void snapshot(Node node, Path to) throws IOException {
         node.pause();
         try {
@@ -149,8 +183,11 @@ class CopiedDirectoryE2E {
             for (Path file : names.toList()) {
                 Path target = to.resolve(file.getFileName());
                 try {
-                    if (Files.isDirectory(file)) copy(file, target);
-                    else Files.copy(file, target);
+                    if (Files.isDirectory(file)) {
+                        copy(file, target);
+                    } else {
+                        Files.copy(file, target);
+                    }
                 } catch (NoSuchFileException deleted) {
                     assertThat(file).doesNotExist();
                 }

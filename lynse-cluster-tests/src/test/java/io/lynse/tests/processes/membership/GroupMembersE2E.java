@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
@@ -11,11 +12,7 @@ import io.lynse.testkit.process.Node;
 import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.Traffic;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.Map;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,9 +20,19 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import tools.jackson.databind.JsonNode;
 
-/** Tests the operator commands that change the members of a group, while clients write. The group starts with one member. */
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * Tests the operator commands that change the members of a group, while clients write. The group
+ * starts with one member.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupMembersE2E {
@@ -40,7 +47,8 @@ class GroupMembersE2E {
 
     @BeforeAll
     void start() throws IOException {
-        // Tolerate short stalls without a failover, so that each test finds the group as the previous one left it.
+        // Tolerate short stalls without a failover, so that each test finds the group as the
+        // previous one left it.
         group = new ReplicatedGroup("group-members", 1, "--health-failures", "10").start();
         first = group.member(0);
         second = Node.shard("second", FreePorts.find(1).getFirst(), group.directory()).start();
@@ -61,16 +69,41 @@ class GroupMembersE2E {
     @Order(1)
     void invalidCommandsAreRejectedAndChangeNothing() throws IOException {
         standalone.api().call("/create_database", Map.of("database_name", "own"));
-        assertRejected(409, group.sendCommand("add-replica", memberBody(standalone)), "was written to by itself");
-        assertRejected(409, group.sendCommand("add-replica", Map.of("group", "sg1", "uri", first.uri())), "is a member of shard group sg0");
-        assertRejected(400, group.sendCommand("add-replica", Map.of("group", "sg0", "uri", "http://127.0.0.1:1")), "uri: http://127.0.0.1:1 does not answer");
-        assertRejected(404, group.sendCommand("add-replica", Map.of("group", "sg9", "uri", second.uri())), "sg9");
-        assertRejected(409, group.sendCommand("remove-replica", memberBody(first)), "is the primary");
+        assertRejected(
+                409,
+                group.sendCommand("add-replica", memberBody(standalone)),
+                "was written to by itself");
+        assertRejected(
+                409,
+                group.sendCommand("add-replica", Map.of("group", "sg1", "uri", first.uri())),
+                "is a member of shard group sg0");
+        assertRejected(
+                400,
+                group.sendCommand(
+                        "add-replica", Map.of("group", "sg0", "uri", "http://127.0.0.1:1")),
+                "uri: http://127.0.0.1:1 does not answer");
+        assertRejected(
+                404,
+                group.sendCommand("add-replica", Map.of("group", "sg9", "uri", second.uri())),
+                "sg9");
+        assertRejected(
+                409, group.sendCommand("remove-replica", memberBody(first)), "is the primary");
         assertRejected(409, group.sendCommand("mark-stale", memberBody(first)), "is the primary");
         assertRejected(409, group.sendCommand("rebuild", memberBody(first)), "is the primary");
-        assertRejected(400, group.sendCommand("rebuild", memberBody(second)), "uri: " + second.uri() + " is no member");
-        assertRejected(409, group.sendCommand("switchover", Map.of("group", "sg0")), "no other active member");
-        assertRejected(409, group.sendCommand("force-promote", Map.of("group", "sg0", "to", first.uri(), "accept_data_loss", true)), "switch over");
+        assertRejected(
+                400,
+                group.sendCommand("rebuild", memberBody(second)),
+                "uri: " + second.uri() + " is no member");
+        assertRejected(
+                409,
+                group.sendCommand("switchover", Map.of("group", "sg0")),
+                "no other active member");
+        assertRejected(
+                409,
+                group.sendCommand(
+                        "force-promote",
+                        Map.of("group", "sg0", "to", first.uri(), "accept_data_loss", true)),
+                "switch over");
         assertThat(group.state(second)).isEmpty();
         assertThat(group.state(standalone)).isEmpty();
     }
@@ -78,23 +111,26 @@ class GroupMembersE2E {
     @Test
     @Order(2)
     void addsReplicaUnderLoad() throws IOException {
-        underLoad(() -> {
-            group.awaitCommand("add-replica", memberBody(second));
-            group.awaitCommand("add-replica", memberBody(second));
-            group.awaitState(second, "active");
-        });
+        underLoad(
+                () -> {
+                    group.awaitCommand("add-replica", memberBody(second));
+                    group.awaitCommand("add-replica", memberBody(second));
+                    group.awaitState(second, "active");
+                });
     }
 
     @Test
     @Order(3)
     void rebuildsReplicaUnderLoad() throws IOException {
-        underLoad(() -> {
-            group.awaitCommand("rebuild", memberBody(second));
-            await().atMost(TIMEOUT).until(() -> second.output().contains("an operator has it rebuilt"));
-            group.awaitState(second, "active");
-            group.awaitCommand("mark-stale", memberBody(second));
-            group.awaitState(second, "active");
-        });
+        underLoad(
+                () -> {
+                    group.awaitCommand("rebuild", memberBody(second));
+                    await().atMost(TIMEOUT)
+                            .until(() -> second.output().contains("an operator has it rebuilt"));
+                    group.awaitState(second, "active");
+                    group.awaitCommand("mark-stale", memberBody(second));
+                    group.awaitState(second, "active");
+                });
     }
 
     @Test
@@ -104,32 +140,40 @@ class GroupMembersE2E {
         var traffic = new Traffic(group.coordinator(), written);
         try (traffic) {
             await().atMost(TIMEOUT).until(() -> traffic.requests() > 20 || !traffic.isAlive());
-            group.awaitCommand("switchover", Map.of("group", "sg0")); // a retry after a lost response would switch back, so the next two switchovers name their target
+            // A retry after a lost response would switch back, so the next two switchovers name
+            // their target.
+            group.awaitCommand("switchover", Map.of("group", "sg0"));
             assertSwitchesOverTo(first);
             assertSwitchesOverTo(second);
         }
         assertThat(group.count(written)).isEqualTo(traffic.requests() / 2);
-        assertThat(group.promotions("switchover")).isPositive(); // a switchover whose response was lost is not counted
+        // A switchover whose response was lost is not counted.
+        assertThat(group.promotions("switchover")).isPositive();
     }
 
     private void assertSwitchesOverTo(Node next) {
-        JsonNode result = group.awaitCommand("switchover", Map.of("group", "sg0", "to", next.uri()));
+        JsonNode result =
+                group.awaitCommand("switchover", Map.of("group", "sg0", "to", next.uri()));
         assertThat(result.path("primary").asString()).isEqualTo(next.uri());
-        assertThat(result.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
+        assertThat(result.at("/replicas/0/state").asString())
+                .as("the old primary has every acknowledged write")
+                .isEqualTo("active");
     }
 
     @Test
     @Order(5)
     void removedMemberCanRejoin() throws IOException {
-        underLoad(() -> {
-            group.awaitCommand("remove-replica", memberBody(first));
-            assertThat(group.state(first)).isEmpty();
-            group.awaitCommand("remove-replica", memberBody(first));
-        });
-        underLoad(() -> {
-            group.awaitCommand("add-replica", memberBody(first));
-            group.awaitState(first, "active");
-        });
+        underLoad(
+                () -> {
+                    group.awaitCommand("remove-replica", memberBody(first));
+                    assertThat(group.state(first)).isEmpty();
+                    group.awaitCommand("remove-replica", memberBody(first));
+                });
+        underLoad(
+                () -> {
+                    group.awaitCommand("add-replica", memberBody(first));
+                    group.awaitState(first, "active");
+                });
     }
 
     @Test
@@ -139,11 +183,15 @@ class GroupMembersE2E {
         underLoad(() -> group.awaitState(first, "stale"));
         awaitDocumentedReason("Replica becomes stale");
         // Simulates a firewall that lets only the node's HTTP port through.
-        HttpServer httpOnly = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()), 0);
-        httpOnly.createContext("/healthz", exchange -> {
-            exchange.sendResponseHeaders(200, -1);
-            exchange.close();
-        });
+        HttpServer httpOnly =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), first.port()), 0);
+        httpOnly.createContext(
+                "/healthz",
+                exchange -> {
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
         httpOnly.start();
         try {
             awaitDocumentedReason("A node answers by HTTP alone");
@@ -153,7 +201,17 @@ class GroupMembersE2E {
     }
 
     private void awaitDocumentedReason(String symptom) {
-        await().atMost(TIMEOUT).untilAsserted(() -> Troubleshooting.assertDocumented(symptom, group.api().get("/cluster_info").orFail("info").params().path("degraded_reasons").toString()));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                Troubleshooting.assertDocumented(
+                                        symptom,
+                                        group.api()
+                                                .get("/cluster_info")
+                                                .orFail("info")
+                                                .params()
+                                                .path("degraded_reasons")
+                                                .toString()));
     }
 
     @Test
@@ -162,17 +220,29 @@ class GroupMembersE2E {
         second.kill();
         first.start().awaitReady();
         Map<String, ?> forced = Map.of("group", "sg0", "to", first.uri());
-        await().atMost(TIMEOUT).untilAsserted(() -> assertRejected(400, group.sendCommand("force-promote", forced), "accept_data_loss", "LSN", "lost for good"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertRejected(
+                                        400,
+                                        group.sendCommand("force-promote", forced),
+                                        "accept_data_loss",
+                                        "LSN",
+                                        "lost for good"));
         assertThat(group.state(first)).isEqualTo("stale");
-        JsonNode result = group.awaitCommand("force-promote", RequestBodies.merge(forced, Map.of("accept_data_loss", true)));
+        JsonNode result =
+                group.awaitCommand(
+                        "force-promote",
+                        RequestBodies.merge(forced, Map.of("accept_data_loss", true)));
         assertThat(result.path("primary").asString()).isEqualTo(first.uri());
         assertThat(result.path("unconfirmed").toString()).contains(second.uri());
         assertThat(group.coordinator().output()).contains("was promoted to epoch");
         assertThat(group.promotions("forced")).isPositive();
-        underLoad(() -> {
-            second.start().awaitReady();
-            group.awaitState(second, "active");
-        });
+        underLoad(
+                () -> {
+                    second.start().awaitReady();
+                    group.awaitState(second, "active");
+                });
     }
 
     private static Map<String, ?> memberBody(Node node) {
@@ -184,7 +254,10 @@ class GroupMembersE2E {
         assertThat(response.error()).contains(fragments);
     }
 
-    /** Runs the steps under load. No request may fail, and all acknowledged rows must exist afterwards. */
+    /**
+     * Runs the steps under load. No request may fail, and all acknowledged rows must exist
+     * afterwards.
+     */
     private void underLoad(ReplicatedGroup.Steps steps) throws IOException {
         var traffic = new Traffic(group.coordinator(), rows);
         try (traffic) {

@@ -8,16 +8,21 @@ import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.ReplicatedGroup;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests members that get a new address and keep their data: first a replica, then a primary without replicas. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tests members that get a new address and keep their data: first a replica, then a primary without
+ * replicas.
+ */
 class MovedMembersE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
@@ -44,7 +49,8 @@ class MovedMembersE2E {
         write();
         Node primary = group.member(0);
         Node replica = group.member(1);
-        try (Node movedReplica = onNewPort(replica); Node movedPrimary = onNewPort(primary)) {
+        try (Node movedReplica = onNewPort(replica);
+                Node movedPrimary = onNewPort(primary)) {
             ApiResponse early = group.sendCommand("move", moveBody(replica, movedReplica));
             assertThat(early.status()).as("%s", early).isEqualTo(409);
             assertThat(early.error()).contains(replica.uri(), "still answers there");
@@ -67,7 +73,10 @@ class MovedMembersE2E {
         }
     }
 
-    /** The restarted replica waits for the primary as its witness, so neither is promoted until the address is changed. */
+    /**
+     * The restarted replica waits for the primary as its witness, so neither is promoted until the
+     * address is changed.
+     */
     @Test
     void primaryCanMoveAfterAllMembersRestarted() throws IOException {
         write();
@@ -98,7 +107,12 @@ class MovedMembersE2E {
     }
 
     private void write() {
-        Map<String, ?> row = RequestBodies.merge(rows, Map.of("ids", List.of(written++), "vectors", List.of(List.of(1, written))));
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> group.api().post("/upsert", row).status() == 200);
+        Map<String, ?> row =
+                RequestBodies.merge(
+                        rows,
+                        Map.of("ids", List.of(written++), "vectors", List.of(List.of(1, written))));
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> group.api().post("/upsert", row).status() == 200);
     }
 }

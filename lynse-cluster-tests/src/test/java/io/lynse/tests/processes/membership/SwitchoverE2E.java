@@ -8,6 +8,15 @@ import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.FileCorruption;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.Traffic;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,14 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import tools.jackson.databind.JsonNode;
 
-/** Changes the primary of a two-member group while clients write and read: by an operator's command, a shutdown, a kill, and data corruption. */
+/**
+ * Changes the primary of a two-member group while clients write and read: by an operator's command,
+ * a shutdown, a kill, and data corruption.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class SwitchoverE2E {
@@ -40,7 +46,10 @@ class SwitchoverE2E {
     void start() throws IOException {
         var environment = new HashMap<>(Node.FAST_START_ENVIRONMENT);
         environment.put("LYNSE_STOP_WAIT", "60s");
-        group = new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10").start(); // tolerate short stalls without a failover
+        // Tolerate short stalls without a failover.
+        group =
+                new ReplicatedGroup("switchover", 2, environment, "--health-failures", "10")
+                        .start();
     }
 
     @AfterAll
@@ -51,49 +60,65 @@ class SwitchoverE2E {
     @Test
     void anOperatorSwitchesOverAndNoRequestFails() throws IOException {
         group.awaitState(replica(), "active");
-        underLoad("operator", () -> {
-            for (int round = 0; round < ROUNDS; round++) {
-                Node next = replica();
-                JsonNode result = group.awaitCommand("switchover", round == 0 ? Map.of("group", "sg0") : Map.of("group", "sg0", "to", next.uri()));
-                assertThat(result.path("primary").asString()).isEqualTo(next.uri());
-                assertThat(result.at("/replicas/0/state").asString()).as("the old primary has every acknowledged write").isEqualTo("active");
-                group.awaitState(replica(), "active");
-            }
-        });
+        underLoad(
+                "operator",
+                () -> {
+                    for (int round = 0; round < ROUNDS; round++) {
+                        Node next = replica();
+                        JsonNode result =
+                                group.awaitCommand(
+                                        "switchover",
+                                        round == 0
+                                                ? Map.of("group", "sg0")
+                                                : Map.of("group", "sg0", "to", next.uri()));
+                        assertThat(result.path("primary").asString()).isEqualTo(next.uri());
+                        assertThat(result.at("/replicas/0/state").asString())
+                                .as("the old primary has every acknowledged write")
+                                .isEqualTo("active");
+                        group.awaitState(replica(), "active");
+                    }
+                });
         assertThat(group.promotions("switchover")).isGreaterThanOrEqualTo(ROUNDS);
     }
 
-    /** Mimics a rolling restart of a StatefulSet. The primary is stopped as soon as the replica is ready, although the replica may not have caught up. */
+    /**
+     * Mimics a rolling restart of a StatefulSet. The primary is stopped as soon as the replica is
+     * ready, although the replica may not have caught up.
+     */
     @Test
     void stoppingPrimaryWaitsForStaleReplicaThenHandsOver() throws IOException {
-        underLoad("rolling", () -> {
-            Node old = primary();
-            Node next = replica();
-            group.awaitState(next, "active");
-            next.stop();
-            group.awaitState(next, "stale");
-            next.start().awaitReady();
-            old.stop();
-            group.awaitState(next, "primary");
-            old.start().awaitReady();
-            group.awaitState(old, "active");
-        });
+        underLoad(
+                "rolling",
+                () -> {
+                    Node old = primary();
+                    Node next = replica();
+                    group.awaitState(next, "active");
+                    next.stop();
+                    group.awaitState(next, "stale");
+                    next.start().awaitReady();
+                    old.stop();
+                    group.awaitState(next, "primary");
+                    old.start().awaitReady();
+                    group.awaitState(old, "active");
+                });
         assertThat(group.promotions("stopped")).isPositive();
     }
 
     @Test
     void killedPrimaryRejoinsAsReplicaAndCanBePromotedAgain() throws IOException {
-        underLoad("killed", () -> {
-            for (int round = 0; round < 2; round++) {
-                Node old = primary();
-                Node next = replica();
-                group.awaitState(next, "active");
-                old.kill();
-                group.awaitState(next, "primary");
-                old.start();
-                group.awaitState(old, "active");
-            }
-        });
+        underLoad(
+                "killed",
+                () -> {
+                    for (int round = 0; round < 2; round++) {
+                        Node old = primary();
+                        Node next = replica();
+                        group.awaitState(next, "active");
+                        old.kill();
+                        group.awaitState(next, "primary");
+                        old.start();
+                        group.awaitState(old, "active");
+                    }
+                });
         assertThat(group.promotions("silent")).isPositive();
     }
 
@@ -101,8 +126,18 @@ class SwitchoverE2E {
     @Test
     void corruptPrimaryHandsOverAndIsRebuilt() throws IOException {
         Map<String, ?> corrupted = group.createCollection("altered");
-        List<Integer> ids = IntStream.range(FIRST_OLD_ROW, FIRST_OLD_ROW + OLD_ROWS).boxed().toList();
-        group.api().call("/upsert", RequestBodies.merge(corrupted, Map.of("ids", ids, "vectors", ids.stream().map(id -> List.of(id, 1)).toList())));
+        List<Integer> ids =
+                IntStream.range(FIRST_OLD_ROW, FIRST_OLD_ROW + OLD_ROWS).boxed().toList();
+        group.api()
+                .call(
+                        "/upsert",
+                        RequestBodies.merge(
+                                corrupted,
+                                Map.of(
+                                        "ids",
+                                        ids,
+                                        "vectors",
+                                        ids.stream().map(id -> List.of(id, 1)).toList())));
         Node old = primary();
         Node next = replica();
         group.awaitState(next, "active");
@@ -110,12 +145,27 @@ class SwitchoverE2E {
         int before = old.output().length();
         var traffic = new Traffic(group.coordinator(), corrupted);
         try (traffic) {
-            underLoad("damaged", () -> {
-                await("a file is corrupted").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> FileCorruption.flipBitInLargestFile(old.dataDirectory().resolve("collections")));
-                group.awaitState(next, "primary");
-                await().atMost(TIMEOUT).until(() -> old.output().substring(before).contains("copy replaced by fetched files"));
-                group.awaitState(old, "active");
-            });
+            underLoad(
+                    "damaged",
+                    () -> {
+                        await("a file is corrupted")
+                                .atMost(TIMEOUT)
+                                .ignoreExceptions()
+                                .untilAsserted(
+                                        () ->
+                                                FileCorruption.flipBitInLargestFile(
+                                                        old.dataDirectory()
+                                                                .resolve("collections")));
+                        group.awaitState(next, "primary");
+                        await().atMost(TIMEOUT)
+                                .until(
+                                        () ->
+                                                old.output()
+                                                        .substring(before)
+                                                        .contains(
+                                                                "copy replaced by fetched files"));
+                        group.awaitState(old, "active");
+                    });
         }
         assertThat(group.promotions("damaged")).isPositive();
         assertThat(group.count(corrupted)).isEqualTo(OLD_ROWS + traffic.requests() / 2);
@@ -127,17 +177,31 @@ class SwitchoverE2E {
         var clients = new ArrayList<Traffic>();
         var collections = new ArrayList<Map<String, ?>>();
         for (int i = 0; i < CLIENTS; i++) collections.add(group.createCollection(name + i));
-        for (Map<String, ?> collection : collections) clients.add(new Traffic(group.coordinator(), collection));
+        for (Map<String, ?> collection : collections) {
+            clients.add(new Traffic(group.coordinator(), collection));
+        }
         try {
             // Warm up first, because cold code is slower than a switchover.
-            await().atMost(TIMEOUT).until(() -> clients.stream().allMatch(client -> client.requests() >= WARM_REQUESTS || !client.isAlive()));
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    clients.stream()
+                                            .allMatch(
+                                                    client ->
+                                                            client.requests() >= WARM_REQUESTS
+                                                                    || !client.isAlive()));
             steps.run();
         } finally {
             for (Traffic client : clients) client.close();
         }
-        for (int i = 0; i < CLIENTS; i++) assertThat(group.count(collections.get(i))).isEqualTo(clients.get(i).requests() / 2);
-        System.out.printf("%s: %d requests, none failed, longest latencies %s%n", name,
-                clients.stream().mapToInt(Traffic::requests).sum(), List.copyOf(clients).stream().map(Traffic::longest).toList());
+        for (int i = 0; i < CLIENTS; i++) {
+            assertThat(group.count(collections.get(i))).isEqualTo(clients.get(i).requests() / 2);
+        }
+        System.out.printf(
+                "%s: %d requests, none failed, longest latencies %s%n",
+                name,
+                clients.stream().mapToInt(Traffic::requests).sum(),
+                List.copyOf(clients).stream().map(Traffic::longest).toList());
     }
 
     private Node primary() throws IOException {

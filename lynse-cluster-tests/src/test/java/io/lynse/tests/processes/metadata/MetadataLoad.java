@@ -2,6 +2,7 @@ package io.lynse.tests.processes.metadata;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,8 @@ final class MetadataLoad implements AutoCloseable {
     record Failure(int status, String text) {}
 
     private final Api api;
-    private final List<Long> successes = new CopyOnWriteArrayList<>(); // completion times, from System.nanoTime
+    // Completion times, from System.nanoTime.
+    private final List<Long> successes = new CopyOnWriteArrayList<>();
     private final List<Failure> failures = new CopyOnWriteArrayList<>();
     private final Thread thread;
     private volatile boolean stopped;
@@ -45,8 +47,11 @@ final class MetadataLoad implements AutoCloseable {
     private void request(String path) {
         try {
             ApiResponse response = api.post(path, Map.of("database_name", DATABASE));
-            if (response.status() == 200) successes.add(System.nanoTime());
-            else failures.add(new Failure(response.status(), response.text()));
+            if (response.status() == 200) {
+                successes.add(System.nanoTime());
+            } else {
+                failures.add(new Failure(response.status(), response.text()));
+            }
         } catch (IOException noResponse) {
             failures.add(new Failure(0, noResponse.toString()));
         }

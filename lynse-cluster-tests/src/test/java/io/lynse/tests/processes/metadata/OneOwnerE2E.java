@@ -9,23 +9,30 @@ import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
-/** A cluster with a single metadata owner that stores no rows, and two single-node groups. Tests the loss of the owner's disk, and changing from one owner to three and back. */
+/**
+ * A cluster with a single metadata owner that stores no rows, and two single-node groups. Tests the
+ * loss of the owner's disk, and changing from one owner to three and back.
+ */
 @Tag("long")
 class OneOwnerE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
+    private static final Map<String, Object> ROWS =
+            Map.of("database_name", "kept", "collection_name", "rows");
 
     private Cluster cluster;
     private Node owner;
@@ -52,12 +59,18 @@ class OneOwnerE2E {
         owner.kill();
         Repository.deleteAll(owner.dataDirectory());
         owner.start().awaitReady();
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("degraded_reasons").toString()).contains("metadata recover --from-cache"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(metadata().path("degraded_reasons").toString())
+                                        .contains("metadata recover --from-cache"));
         upsert("without");
-        ApiResponse rejected = coordinator.api().post("/create_database", Map.of("database_name", "more"));
+        ApiResponse rejected =
+                coordinator.api().post("/create_database", Map.of("database_name", "more"));
         assertThat(rejected.status()).isEqualTo(503);
         assertThat(rejected.error()).contains(owner.uri(), "go on");
-        assertThat(coordinator.api().get("/metrics").text()).contains("lynse_metadata_degraded 1.0", "lynse_meta_decides 0.0");
+        assertThat(coordinator.api().get("/metrics").text())
+                .contains("lynse_metadata_degraded 1.0", "lynse_meta_decides 0.0");
 
         coordinator.stop();
         coordinator.start();
@@ -80,15 +93,28 @@ class OneOwnerE2E {
     @Test
     void oneOwnerBecomesThreeAndOneAgain() throws IOException {
         changeOwners(owner.uri(), cluster.primary(0).uri(), cluster.primary(1).uri());
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
         assertThat(metadata().path("mode").asString()).isEqualTo("replicated");
         assertThat(metadata().path("warnings").toString()).contains("changes nothing");
-        assertThat(coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(owner.uri(), cluster.primary(0).uri()))).status()).isEqualTo(400);
+        assertThat(
+                        coordinator
+                                .api()
+                                .post(
+                                        "/cluster/change-owners",
+                                        Map.of(
+                                                "owners",
+                                                List.of(owner.uri(), cluster.primary(0).uri())))
+                                .status())
+                .isEqualTo(400);
         owner.kill();
         awaitCreated("without_the_first");
         owner.start().awaitReady();
         changeOwners(cluster.primary(1).uri());
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(metadata().path("mode").asString()).isEqualTo("single"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(metadata().path("mode").asString()).isEqualTo("single"));
         owner.kill();
         awaitCreated("with_the_last_alone");
         upsert("after");
@@ -96,8 +122,17 @@ class OneOwnerE2E {
     }
 
     private void changeOwners(String... uris) {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> coordinator.api().post("/cluster/change-owners", Map.of("owners", List.of(uris))).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                coordinator
+                                                .api()
+                                                .post(
+                                                        "/cluster/change-owners",
+                                                        Map.of("owners", List.of(uris)))
+                                                .status()
+                                        == 200);
     }
 
     private JsonNode metadata() throws IOException {
@@ -105,25 +140,64 @@ class OneOwnerE2E {
     }
 
     private void upsert(String id) {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api()
-                .post("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(id), "vectors", List.of(List.of(1.0))))).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                coordinator
+                                                .api()
+                                                .post(
+                                                        "/upsert",
+                                                        RequestBodies.merge(
+                                                                ROWS,
+                                                                Map.of(
+                                                                        "ids",
+                                                                        List.of(id),
+                                                                        "vectors",
+                                                                        List.of(List.of(1.0)))))
+                                                .status()
+                                        == 200);
     }
 
     private JsonNode read(String id) throws IOException {
-        return coordinator.api().call("/read_by_only_id", RequestBodies.merge(ROWS, Map.of("id", id))).get("item");
+        return coordinator
+                .api()
+                .call("/read_by_only_id", RequestBodies.merge(ROWS, Map.of("id", id)))
+                .get("item");
     }
 
     private void awaitCreated(String database) {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> coordinator.api().post("/create_database", Map.of("database_name", database)).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                coordinator
+                                                .api()
+                                                .post(
+                                                        "/create_database",
+                                                        Map.of("database_name", database))
+                                                .status()
+                                        == 200);
     }
 
     /** The exit code and output of a command. */
     private record Exit(int code, String output) {}
 
     private Exit recover(String... more) throws IOException {
-        List<String> arguments = Stream.concat(Stream.of("metadata", "recover", "--from-cache", "--cluster-config", "./cluster.json", "--cluster-state", "./cluster_state.cache.json"), Stream.of(more)).toList();
-        try (LynseProcess process = LynseProcess.start("recover", cluster.directory(), Map.of(), arguments)) {
+        List<String> arguments =
+                Stream.concat(
+                                Stream.of(
+                                        "metadata",
+                                        "recover",
+                                        "--from-cache",
+                                        "--cluster-config",
+                                        "./cluster.json",
+                                        "--cluster-state",
+                                        "./cluster_state.cache.json"),
+                                Stream.of(more))
+                        .toList();
+        try (LynseProcess process =
+                LynseProcess.start("recover", cluster.directory(), Map.of(), arguments)) {
             int code = process.awaitExit();
             return new Exit(code, process.output());
         }

@@ -16,6 +16,15 @@ import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerReport;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,17 +33,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import tools.jackson.databind.JsonNode;
 
 /**
- * A cluster with three metadata owners that store no rows, one single-node group and a coordinator. The tests kill one, two and all owners, and wipe the disk of one.
+ * A cluster with three metadata owners that store no rows, one single-node group and a coordinator.
+ * The tests kill one, two and all owners, and wipe the disk of one.
  *
- * <p>The tests print their timings. The targets are a gap of at most 3 s in control requests after losing one owner, an explicit rejection within 3 s after losing two, and a first successful request within 15 s of restarting all three. The assertions allow for a busy machine, but stay far below the request deadline.
+ * <p>The tests print their timings. The targets are a gap of at most 3 s in control requests after
+ * losing one owner, an explicit rejection within 3 s after losing two, and a first successful
+ * request within 15 s of restarting all three. The assertions allow for a busy machine, but stay
+ * far below the request deadline.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -43,7 +50,8 @@ class OwnersLostE2E {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final Duration GAP_MAX = Duration.ofSeconds(15);
     private static final Duration REJECTION_TIME_MAX = Duration.ofSeconds(10);
-    private static final Map<String, Object> ROWS = Map.of("database_name", "kept", "collection_name", "rows");
+    private static final Map<String, Object> ROWS =
+            Map.of("database_name", "kept", "collection_name", "rows");
 
     private final List<Node> owners = new ArrayList<>();
     private Cluster cluster;
@@ -51,12 +59,28 @@ class OwnersLostE2E {
 
     @BeforeAll
     void start() throws IOException {
-        cluster = Cluster.builder("owners-lost").singleNodeGroups(1).metadataOwners("owner0", "owner1", "owner2").build();
+        cluster =
+                Cluster.builder("owners-lost")
+                        .singleNodeGroups(1)
+                        .metadataOwners("owner0", "owner1", "owner2")
+                        .build();
         for (int i = 0; i < 3; i++) owners.add(cluster.node("owner" + i));
         coordinator = cluster.coordinator();
         cluster.start().awaitReady();
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> coordinator.api().post("/create_database", Map.of("database_name", "kept")).status() == 200);
-        coordinator.api().callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                coordinator
+                                                .api()
+                                                .post(
+                                                        "/create_database",
+                                                        Map.of("database_name", "kept"))
+                                                .status()
+                                        == 200);
+        coordinator
+                .api()
+                .callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 1)));
     }
 
     @AfterAll
@@ -88,20 +112,26 @@ class OwnersLostE2E {
         owner.kill();
         awaitMoreSuccesses(load, 20);
         Duration gap = load.longestGap(killed);
-        System.out.printf("%s killed%s: longest gap %d ms%n", owner.name(), wasLeader ? ", the leader" : "", gap.toMillis());
+        System.out.printf(
+                "%s killed%s: longest gap %d ms%n",
+                owner.name(), wasLeader ? ", the leader" : "", gap.toMillis());
         assertThat(gap).isLessThan(GAP_MAX);
         owner.start().awaitReady();
         await().atMost(TIMEOUT).until(() -> isOwner(owner));
     }
 
     private static void assertFailuresAreExplicit(MetadataLoad load) {
-        System.out.printf("%d control requests, failed: %s%n", load.successCount(), load.failures());
-        assertThat(load.failures()).allMatch(failure -> failure.status() == 503 || failure.status() == 504);
+        System.out.printf(
+                "%d control requests, failed: %s%n", load.successCount(), load.failures());
+        assertThat(load.failures())
+                .allMatch(failure -> failure.status() == 503 || failure.status() == 504);
     }
 
     private static void awaitMoreSuccesses(MetadataLoad load, int more) {
         int target = load.successCount() + more;
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> load.successCount() >= target);
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> load.successCount() >= target);
     }
 
     @Test
@@ -111,19 +141,31 @@ class OwnersLostE2E {
         lost.forEach(Node::kill);
         for (int i = 0; i < 3; i++) {
             long sentAt = System.nanoTime();
-            ApiResponse response = coordinator.api().post("/create_database", Map.of("database_name", "more" + i));
+            ApiResponse response =
+                    coordinator.api().post("/create_database", Map.of("database_name", "more" + i));
             long took = millisSince(sentAt);
-            System.out.printf("two of three owners lost: %d after %d ms: %s%n", response.status(), took, response.text());
+            System.out.printf(
+                    "two of three owners lost: %d after %d ms: %s%n",
+                    response.status(), took, response.text());
             assertThat(took).isLessThan(REJECTION_TIME_MAX.toMillis());
-            // A proposal that the leader logged before it noticed the lost quorum may still be committed later.
+            // A proposal that the leader logged before it noticed the lost quorum may still be
+            // committed later.
             assertThat(response.status()).isIn(i == 0 ? List.of(503, 504) : List.of(503));
             assertThat(response.error()).contains(lost.getFirst().uri(), lost.getLast().uri());
-            if (i > 0) Troubleshooting.assertDocumented("Metadata owner is unreachable", response.error());
+            if (i > 0) {
+                Troubleshooting.assertDocumented("Metadata owner is unreachable", response.error());
+            }
             writeAndRead("row-" + i);
         }
-        Troubleshooting.assertDocumented("`metadata.degraded` is true", status().at("/degraded_reasons").toString());
-        ApiResponse unconfirmed = coordinator.api().post("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0))));
-        Troubleshooting.assertDocumented("Search misses recent writes", unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""));
+        Troubleshooting.assertDocumented(
+                "`metadata.degraded` is true", status().at("/degraded_reasons").toString());
+        ApiResponse unconfirmed =
+                coordinator
+                        .api()
+                        .post("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0))));
+        Troubleshooting.assertDocumented(
+                "Search misses recent writes",
+                unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""));
         for (Node owner : lost) owner.start();
         lost.forEach(Node::awaitReady);
         awaitCreated("two-again");
@@ -136,7 +178,9 @@ class OwnersLostE2E {
         long start = System.nanoTime();
         for (Node owner : owners) owner.start();
         awaitCreated("all-again");
-        System.out.printf("all three owners killed and started: first control request after %d ms%n", millisSince(start));
+        System.out.printf(
+                "all three owners killed and started: first control request after %d ms%n",
+                millisSince(start));
         owners.forEach(Node::awaitReady);
     }
 
@@ -151,11 +195,17 @@ class OwnersLostE2E {
             long start = System.nanoTime();
             lost.start();
             await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(this::degraded);
-            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(() -> isOwner(lost) && !degraded());
-            System.out.printf("an owner's disk wiped: three owners again %d ms after its start, longest gap meanwhile %d ms%n",
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(50))
+                    .until(() -> isOwner(lost) && !degraded());
+            System.out.printf(
+                    "an owner's disk wiped: three owners again %d ms after its start, longest gap"
+                            + " meanwhile %d ms%n",
                     millisSince(start), load.longestGap(start).toMillis());
             assertThat(awaitReport(lost).getNodeId()).isNotEqualTo(before);
-            assertThat(awaitReport(leader()).getOwnersList()).hasSize(3).noneMatch(owner -> owner.getNodeId().equals(before));
+            assertThat(awaitReport(leader()).getOwnersList())
+                    .hasSize(3)
+                    .noneMatch(owner -> owner.getNodeId().equals(before));
             awaitMoreSuccesses(load, 20);
             assertFailuresAreExplicit(load);
         }
@@ -170,20 +220,53 @@ class OwnersLostE2E {
     }
 
     private static boolean isOwner(Node node) {
-        return describe(node).filter(report -> report.hasLeader() && !report.getClusterId().isEmpty()).isPresent();
+        return describe(node)
+                .filter(report -> report.hasLeader() && !report.getClusterId().isEmpty())
+                .isPresent();
     }
 
     private void writeAndRead(String id) throws IOException {
         long sentAt = System.nanoTime();
-        coordinator.api().call("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of(id), "vectors", List.of(List.of(1.0)))));
-        assertThat(coordinator.api().call("/read_by_only_id", RequestBodies.merge(ROWS, Map.of("id", id))).get("item")).isNotEmpty();
-        assertThat(coordinator.api().call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0), "k", 1))).at("/items/ids")).hasSize(1);
+        coordinator
+                .api()
+                .call(
+                        "/upsert",
+                        RequestBodies.merge(
+                                ROWS,
+                                Map.of("ids", List.of(id), "vectors", List.of(List.of(1.0)))));
+        assertThat(
+                        coordinator
+                                .api()
+                                .call(
+                                        "/read_by_only_id",
+                                        RequestBodies.merge(ROWS, Map.of("id", id)))
+                                .get("item"))
+                .isNotEmpty();
+        assertThat(
+                        coordinator
+                                .api()
+                                .call(
+                                        "/search",
+                                        RequestBodies.merge(
+                                                ROWS, Map.of("vector", List.of(1.0), "k", 1)))
+                                .at("/items/ids"))
+                .hasSize(1);
         System.out.printf("  a write, a read and a search meanwhile: %d ms%n", millisSince(sentAt));
     }
 
     private void awaitCreated(String database) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> coordinator.api().post("/create_database", Map.of("database_name", database)).status() == 200);
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                coordinator
+                                                .api()
+                                                .post(
+                                                        "/create_database",
+                                                        Map.of("database_name", database))
+                                                .status()
+                                        == 200);
     }
 
     private static long millisSince(long start) {
@@ -191,21 +274,42 @@ class OwnersLostE2E {
     }
 
     private Node leader() {
-        return await().atMost(TIMEOUT).until(
-                () -> IntStream.range(0, owners.size()).mapToObj(owners::get)
-                        .filter(owner -> describe(owner).filter(report -> report.getRole().equals("leader")).isPresent()).findFirst(),
-                Optional::isPresent).orElseThrow();
+        return await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                IntStream.range(0, owners.size())
+                                        .mapToObj(owners::get)
+                                        .filter(
+                                                owner ->
+                                                        describe(owner)
+                                                                .filter(
+                                                                        report ->
+                                                                                report.getRole()
+                                                                                        .equals(
+                                                                                                "leader"))
+                                                                .isPresent())
+                                        .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     private static OwnerReport awaitReport(Node owner) {
-        return await().atMost(TIMEOUT).until(() -> describe(owner), Optional::isPresent).orElseThrow();
+        return await().atMost(TIMEOUT)
+                .until(() -> describe(owner), Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Returns the owner's status, or empty if it did not respond in time. */
     private static Optional<OwnerReport> describe(Node owner) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", GrpcPort.of(owner.port())).usePlaintext().build();
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", GrpcPort.of(owner.port()))
+                        .usePlaintext()
+                        .build();
         try {
-            return Optional.of(MetadataOwnerGrpc.newBlockingStub(channel).withDeadlineAfter(2, TimeUnit.SECONDS).describe(DescribeOwnerRequest.getDefaultInstance()));
+            return Optional.of(
+                    MetadataOwnerGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(2, TimeUnit.SECONDS)
+                            .describe(DescribeOwnerRequest.getDefaultInstance()));
         } catch (StatusRuntimeException unresponsive) {
             return Optional.empty();
         } finally {

@@ -9,6 +9,9 @@ import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.CoordinatorStatus;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.ReplicatedGroup;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,50 +25,90 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
-/** The smallest cluster in which every alert can be triggered. It has {@code sg0} with a replica, {@code sg1} with a single node that gets the file and disk faults, and two coordinators. All three shard nodes are metadata owners. Rebuilds are throttled, and the coordinators have little request memory. */
+/**
+ * The smallest cluster in which every alert can be triggered. It has {@code sg0} with a replica,
+ * {@code sg1} with a single node that gets the file and disk faults, and two coordinators. All
+ * three shard nodes are metadata owners. Rebuilds are throttled, and the coordinators have little
+ * request memory.
+ */
 final class AlertsCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    private static final Map<String, Object> ROWS = Map.of("database_name", "watched", "collection_name", "rows");
+    private static final Map<String, Object> ROWS =
+            Map.of("database_name", "watched", "collection_name", "rows");
     private static final int DIM = 1024;
     private static final int LARGE_ROWS = 768; // 3 MiB
-    private static final int LARGE_WRITES = 4; // so that a rebuild of one group's half takes at least six seconds
+    // So that a rebuild of one group's half takes at least six seconds.
+    private static final int LARGE_WRITES = 4;
     private static final int CONCURRENT_CLIENTS = 8;
 
     private final Cluster cluster;
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
 
     AlertsCluster(Path directory) throws IOException {
-        cluster = Cluster.builder(directory).group("a", "b").group("c").metadataOwners("a", "b", "c").coordinators("first", "second")
-                .customize(List.of("a", "b"), node -> node.withEnvironment(Map.of("LYNSE_CATCH_UP_MB_PER_SEC", "1")))
-                .customize(List.of("first", "second"), node -> node.withEnvironment(Map.of("LYNSE_HTTP_REQUEST_MEMORY", "4MB")))
-                .build();
+        cluster =
+                Cluster.builder(directory)
+                        .group("a", "b")
+                        .group("c")
+                        .metadataOwners("a", "b", "c")
+                        .coordinators("first", "second")
+                        .customize(
+                                List.of("a", "b"),
+                                node ->
+                                        node.withEnvironment(
+                                                Map.of("LYNSE_CATCH_UP_MB_PER_SEC", "1")))
+                        .customize(
+                                List.of("first", "second"),
+                                node ->
+                                        node.withEnvironment(
+                                                Map.of("LYNSE_HTTP_REQUEST_MEMORY", "4MB")))
+                        .build();
     }
 
     AlertsCluster start() throws IOException {
         cluster.start().awaitReady();
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api().post("/create_database", Map.of("database_name", "watched")).status() == 200
-                && api().post("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", DIM))).status() == 200);
-        for (int i = 0; i < LARGE_WRITES; i++) await().atMost(TIMEOUT).until(() -> writeLargeBatch() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                api().post("/create_database", Map.of("database_name", "watched"))
+                                                        .status()
+                                                == 200
+                                        && api().post(
+                                                                "/required_collection",
+                                                                RequestBodies.merge(
+                                                                        ROWS, Map.of("dim", DIM)))
+                                                        .status()
+                                                == 200);
+        for (int i = 0; i < LARGE_WRITES; i++) {
+            await().atMost(TIMEOUT).until(() -> writeLargeBatch() == 200);
+        }
         return this;
     }
 
-    /** Writes the Prometheus configuration for this cluster and these rules, and returns its path. */
+    /**
+     * Writes the Prometheus configuration for this cluster and these rules, and returns its path.
+     */
     Path writePrometheusConfig(ShortenedAlertRules rules) throws IOException {
         Files.writeString(cluster.directory().resolve("rules.yaml"), rules.text());
-        return Files.writeString(cluster.directory().resolve("prometheus.yml"), """
+        return Files.writeString(
+                cluster.directory().resolve("prometheus.yml"),
+                """
                 global: {scrape_interval: 1s, evaluation_interval: 1s}
                 rule_files: [rules.yaml]
                 scrape_configs:
                   - {job_name: lynse-shard, static_configs: [{targets: [%s]}]}
                   - {job_name: lynse-coordinator, static_configs: [{targets: [%s]}]}
-                """.formatted(targets(cluster.shards().stream()), targets(cluster.coordinators().stream())));
+                """
+                        .formatted(
+                                targets(cluster.shards().stream()),
+                                targets(cluster.coordinators().stream())));
     }
 
     private static String targets(Stream<Node> nodes) {
-        return nodes.map(node -> "'127.0.0.1:" + node.port() + "'").collect(Collectors.joining(", "));
+        return nodes.map(node -> "'127.0.0.1:" + node.port() + "'")
+                .collect(Collectors.joining(", "));
     }
 
     Api api() {
@@ -75,12 +118,17 @@ final class AlertsCluster implements AutoCloseable {
     /** Returns the current primary of {@code sg0}. */
     Node primary() throws IOException {
         String uri = group().path("primary").asString();
-        return cluster.members(0).stream().filter(node -> node.uri().equals(uri)).findFirst().orElseThrow();
+        return cluster.members(0).stream()
+                .filter(node -> node.uri().equals(uri))
+                .findFirst()
+                .orElseThrow();
     }
 
     Node replica() throws IOException {
         List<Node> replicatedGroup = cluster.members(0);
-        return primary() == replicatedGroup.getFirst() ? replicatedGroup.getLast() : replicatedGroup.getFirst();
+        return primary() == replicatedGroup.getFirst()
+                ? replicatedGroup.getLast()
+                : replicatedGroup.getFirst();
     }
 
     /** The only member of {@code sg1}. */
@@ -88,14 +136,26 @@ final class AlertsCluster implements AutoCloseable {
         return cluster.node("c");
     }
 
-    /** Waits for a leading coordinator and returns it. After the leader stalls, there is briefly none. */
+    /**
+     * Waits for a leading coordinator and returns it. After the leader stalls, there is briefly
+     * none.
+     */
     Node leader() {
-        return await().atMost(TIMEOUT).until(() -> cluster.coordinators().stream().filter(CoordinatorStatus::isLeader).findFirst(), Optional::isPresent).orElseThrow();
+        return await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                cluster.coordinators().stream()
+                                        .filter(CoordinatorStatus::isLeader)
+                                        .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     Node standby() {
         List<Node> coordinators = cluster.coordinators();
-        return leader() == coordinators.getFirst() ? coordinators.getLast() : coordinators.getFirst();
+        return leader() == coordinators.getFirst()
+                ? coordinators.getLast()
+                : coordinators.getFirst();
     }
 
     boolean isHealthy() throws IOException {
@@ -107,24 +167,60 @@ final class AlertsCluster implements AutoCloseable {
     }
 
     void rebuild(Node replica) {
-        await().atMost(TIMEOUT).until(() -> api().post("/cluster/rebuild", Map.of("group", "sg0", "uri", replica.uri())).status() == 200);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                api().post(
+                                                        "/cluster/rebuild",
+                                                        Map.of(
+                                                                "group",
+                                                                "sg0",
+                                                                "uri",
+                                                                replica.uri()))
+                                                .status()
+                                        == 200);
     }
 
     /** Writes asynchronously. A replica that misses the write leaves the in-sync set. */
     void writeRowsAsync() {
-        Future<?> _ = clients.submit(() -> api().post("/upsert", RequestBodies.merge(ROWS, Map.of("ids", List.of("a", "b", "c", "d"), "vectors", Collections.nCopies(4, new float[DIM])))));
+        Future<?> _ =
+                clients.submit(
+                        () ->
+                                api().post(
+                                                "/upsert",
+                                                RequestBodies.merge(
+                                                        ROWS,
+                                                        Map.of(
+                                                                "ids",
+                                                                List.of("a", "b", "c", "d"),
+                                                                "vectors",
+                                                                Collections.nCopies(
+                                                                        4, new float[DIM])))));
     }
 
     /** Starts concurrent writes and searches, and ignores their results. */
     void sendLoadAsync() {
         for (int i = 0; i < CONCURRENT_CLIENTS; i++) {
-            Future<?> _ = clients.submit(() -> api().post("/search", RequestBodies.merge(ROWS, Map.of("vector", new float[DIM]))));
+            Future<?> _ =
+                    clients.submit(
+                            () ->
+                                    api().post(
+                                                    "/search",
+                                                    RequestBodies.merge(
+                                                            ROWS,
+                                                            Map.of("vector", new float[DIM]))));
             Future<?> _ = clients.submit(this::writeLargeBatch);
         }
     }
 
     private int writeLargeBatch() throws IOException {
-        return api().postBinary("/bulk_add_binary?database_name=watched&collection_name=rows&dim=" + DIM + "&n_vectors=" + LARGE_ROWS, new byte[LARGE_ROWS * DIM * Float.BYTES]).status();
+        return api().postBinary(
+                        "/bulk_add_binary?database_name=watched&collection_name=rows&dim="
+                                + DIM
+                                + "&n_vectors="
+                                + LARGE_ROWS,
+                        new byte[LARGE_ROWS * DIM * Float.BYTES])
+                .status();
     }
 
     /** Restarts {@link #singleMember} with default settings and waits until it is ready. */
@@ -134,17 +230,24 @@ final class AlertsCluster implements AutoCloseable {
     }
 
     /** Restarts {@link #singleMember} with other settings. It may never become ready. */
-    void restartSingleMember(ReplicatedGroup.Steps whileStopped, Map<String, String> settings) throws IOException {
+    void restartSingleMember(ReplicatedGroup.Steps whileStopped, Map<String, String> settings)
+            throws IOException {
         if (singleMember().isAlive()) singleMember().stop();
         whileStopped.run();
         cluster.reconfigure(singleMember().name(), settings).start();
     }
 
-    /** Flips one bit of a file in the data directory of {@link #singleMember}. A second call restores it. */
+    /**
+     * Flips one bit of a file in the data directory of {@link #singleMember}. A second call
+     * restores it.
+     */
     void flipBit(String name) throws IOException {
         Path file;
         try (Stream<Path> files = Files.walk(singleMember().dataDirectory())) {
-            file = files.filter(each -> each.getFileName().toString().startsWith(name)).min(Path::compareTo).orElseThrow();
+            file =
+                    files.filter(each -> each.getFileName().toString().startsWith(name))
+                            .min(Path::compareTo)
+                            .orElseThrow();
         }
         byte[] bytes = Files.readAllBytes(file);
         assertThat(bytes).isNotEmpty();

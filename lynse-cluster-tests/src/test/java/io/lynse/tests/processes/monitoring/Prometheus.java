@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.File;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -14,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 
 /** A real Prometheus process. {@code .ci/tools} installs the program. */
 public final class Prometheus implements AutoCloseable {
@@ -31,16 +33,36 @@ public final class Prometheus implements AutoCloseable {
     static Prometheus start(Path configuration) throws IOException {
         int port = FreePorts.find(1).getFirst();
         Path log = configuration.resolveSibling("prometheus.log");
-        var command = List.of(program("prometheus"), "--config.file=" + configuration, "--storage.tsdb.path=" + configuration.resolveSibling("prometheus-data"),
-                "--web.listen-address=127.0.0.1:" + port, "--log.level=warn");
-        return new Prometheus(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start(), Api.at(port));
+        var command =
+                List.of(
+                        program("prometheus"),
+                        "--config.file=" + configuration,
+                        "--storage.tsdb.path=" + configuration.resolveSibling("prometheus-data"),
+                        "--web.listen-address=127.0.0.1:" + port,
+                        "--log.level=warn");
+        return new Prometheus(
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start(),
+                Api.at(port));
     }
 
-    /** Returns the path of a program of the Prometheus package. If it is missing, skips the test, or fails it with CI=true. */
+    /**
+     * Returns the path of a program of the Prometheus package. If it is missing, skips the test, or
+     * fails it with CI=true.
+     */
     public static String program(String name) {
-        String found = Stream.of(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, name)).filter(Files::isExecutable)
-                .findFirst().map(Path::toString).orElse("");
-        assumeTrue(!found.isEmpty() || "true".equals(System.getenv("CI")), name + " is not on the PATH; run .ci/tools to install it");
+        String found =
+                Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                        .map(directory -> Path.of(directory, name))
+                        .filter(Files::isExecutable)
+                        .findFirst()
+                        .map(Path::toString)
+                        .orElse("");
+        assumeTrue(
+                !found.isEmpty() || "true".equals(System.getenv("CI")),
+                name + " is not on the PATH; run .ci/tools to install it");
         assertThat(found).as("%s on the PATH; run .ci/tools to install it", name).isNotEmpty();
         return found;
     }
@@ -48,13 +70,22 @@ public final class Prometheus implements AutoCloseable {
     /** Calls the Prometheus API and returns the {@code data} of the response. */
     JsonNode get(String path) throws IOException {
         JsonNode response = Api.JSON.readTree(api.get(path).text());
-        assertThat(response.at("/status").asString()).as("%s: %s", path, response).isEqualTo("success");
+        assertThat(response.at("/status").asString())
+                .as("%s: %s", path, response)
+                .isEqualTo("success");
         return response.path("data");
     }
 
-    /** Returns whether all recent scrapes succeeded, so that every rule has seen the targets' current metrics. */
+    /**
+     * Returns whether all recent scrapes succeeded, so that every rule has seen the targets'
+     * current metrics.
+     */
     boolean allTargetsUp() throws IOException {
-        JsonNode minimum = get("/api/v1/query?query=" + URLEncoder.encode("min(min_over_time(up[4s]))", StandardCharsets.UTF_8));
+        JsonNode minimum =
+                get(
+                        "/api/v1/query?query="
+                                + URLEncoder.encode(
+                                        "min(min_over_time(up[4s]))", StandardCharsets.UTF_8));
         return minimum.at("/result/0/value/1").asString().equals("1");
     }
 

@@ -1,15 +1,18 @@
 package io.lynse.tests.processes.monitoring;
 
 import io.lynse.testkit.http.Api;
+
+import org.yaml.snakeyaml.Yaml;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.Yaml;
 
 /**
- * The rules of {@code alerts.yaml} with all durations shortened, so that a test can wait for alerts to fire and resolve.
+ * The rules of {@code alerts.yaml} with all durations shortened, so that a test can wait for alerts
+ * to fire and resolve.
  *
  * @param alerts the alert names
  * @param text a rules file for Prometheus
@@ -42,11 +45,15 @@ record ShortenedAlertRules(List<String> alerts, String text) {
             }
             groups.add(Map.of("name", String.valueOf(group.get("name")), "rules", shortened));
         }
-        return new ShortenedAlertRules(alerts, Api.JSON.writeValueAsString(Map.of("groups", groups))); // JSON is YAML, too
+        // JSON is YAML, too.
+        return new ShortenedAlertRules(
+                alerts, Api.JSON.writeValueAsString(Map.of("groups", groups)));
     }
 
     private static String shorten(String expression) {
-        String shortened = OFFSET.matcher(WINDOW.matcher(expression).replaceAll(SHORT_WINDOW)).replaceAll(SHORT_OFFSET);
+        String shortened =
+                OFFSET.matcher(WINDOW.matcher(expression).replaceAll(SHORT_WINDOW))
+                        .replaceAll(SHORT_OFFSET);
         return LAG.matcher(shortened).replaceAll("$1 > 2");
     }
 }

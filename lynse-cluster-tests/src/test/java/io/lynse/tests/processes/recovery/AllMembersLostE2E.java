@@ -7,23 +7,30 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.docs.Troubleshooting;
-import io.lynse.tests.processes.RowRouting;
 import io.lynse.tests.processes.ReplicatedGroup;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.LongStream;
+import io.lynse.tests.processes.RowRouting;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import tools.jackson.databind.JsonNode;
 
-/** Kills all three members of a group, each while it is the primary, with a write before each kill. A misses two writes, B misses one, and C has all. The members restart in every order, and the group must continue with C's data. */
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/**
+ * Kills all three members of a group, each while it is the primary, with a write before each kill.
+ * A misses two writes, B misses one, and C has all. The members restart in every order, and the
+ * group must continue with C's data.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class AllMembersLostE2E {
@@ -38,11 +45,18 @@ class AllMembersLostE2E {
 
     @BeforeAll
     void start() throws IOException {
-        // Shorten the time for which a write waits for a restarting member. The test only needs to see that no member can be promoted.
-        group = new ReplicatedGroup("all-members-lost", SIZE, "--request-timeout-secs", "4").start();
+        // Shorten the time for which a write waits for a restarting member. The test only needs to
+        // see that no member can be promoted.
+        group =
+                new ReplicatedGroup("all-members-lost", SIZE, "--request-timeout-secs", "4")
+                        .start();
         rows = group.createCollection("rows");
         RowRouting rowGroups = RowRouting.of(group.api(), "db", "rows");
-        row = LongStream.range(0, 1_000).filter(id -> rowGroups.groupOf(id).equals("sg0")).findFirst().orElseThrow();
+        row =
+                LongStream.range(0, 1_000)
+                        .filter(id -> rowGroups.groupOf(id).equals("sg0"))
+                        .findFirst()
+                        .orElseThrow();
         write();
     }
 
@@ -72,7 +86,10 @@ class AllMembersLostE2E {
         for (int i = 0; i < SIZE; i++) group.awaitState(group.member(i), "primary", "active");
         var killed = new ArrayList<Node>();
         while (killed.size() < SIZE) {
-            Node primary = await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(this::primary, node -> !killed.contains(node));
+            Node primary =
+                    await().atMost(TIMEOUT)
+                            .ignoreExceptionsInstanceOf(IOException.class)
+                            .until(this::primary, node -> !killed.contains(node));
             write();
             primary.kill();
             killed.add(primary);
@@ -88,28 +105,51 @@ class AllMembersLostE2E {
     }
 
     private void assertWaitsFor(Node node) throws IOException {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
-            ApiResponse rejected = upsert(-1);
-            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-            assertThat(rejected.error()).contains("sg0", "waits for " + node.uri());
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(
+                        () -> {
+                            ApiResponse rejected = upsert(-1);
+                            assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
+                            assertThat(rejected.error()).contains("sg0", "waits for " + node.uri());
+                        });
         String degradedReasons = group.api().clusterInfo().path("degraded_reasons").toString();
         Troubleshooting.assertDocumented("A shard group has no primary", degradedReasons);
     }
 
     private void write() {
         written++;
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> upsert(written).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> upsert(written).status() == 200);
     }
 
     private ApiResponse upsert(int value) throws IOException {
-        return group.api().post("/upsert", RequestBodies.merge(rows, Map.of("ids", List.of(row), "vectors", List.of(List.of(value, 1)))));
+        return group.api()
+                .post(
+                        "/upsert",
+                        RequestBodies.merge(
+                                rows,
+                                Map.of(
+                                        "ids",
+                                        List.of(row),
+                                        "vectors",
+                                        List.of(List.of(value, 1)))));
     }
 
     private int read() {
-        return await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
-            JsonNode item = group.api().call("/read_by_only_id", RequestBodies.merge(rows, Map.of("id", row))).get("item");
-            return item.at("/0/0/0").intValue();
-        }, value -> true);
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            JsonNode item =
+                                    group.api()
+                                            .call(
+                                                    "/read_by_only_id",
+                                                    RequestBodies.merge(rows, Map.of("id", row)))
+                                            .get("item");
+                            return item.at("/0/0/0").intValue();
+                        },
+                        value -> true);
     }
 }

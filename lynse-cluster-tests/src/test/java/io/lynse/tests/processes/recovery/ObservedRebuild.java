@@ -5,7 +5,8 @@ import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.model.cluster.Lsn;
 
 /**
- * The recovery progress of a lagging replica. The numbers are bytes in the snapshot stages and LSNs in the others.
+ * The recovery progress of a lagging replica. The numbers are bytes in the snapshot stages and LSNs
+ * in the others.
  *
  * @param from the start of the stage
  * @param at the replica's position
@@ -13,7 +14,9 @@ import io.lynse.model.cluster.Lsn;
  */
 record ObservedRebuild(Stage stage, long from, long at, long to) {
 
-    /** The stages, in order. A replica that can catch up from the log skips the two snapshot stages. */
+    /**
+     * The stages, in order. A replica that can catch up from the log skips the two snapshot stages.
+     */
     enum Stage {
         /** The replica does not respond, or has received nothing yet. */
         NOT_STARTED,
@@ -36,17 +39,26 @@ record ObservedRebuild(Stage stage, long from, long at, long to) {
      */
     static ObservedRebuild of(NodeReport replica, Lsn from, Lsn end) {
         RebuildProgress files = replica.rebuild();
-        if (files != null && files.bytesTotal() > 0) { // otherwise the primary may not have selected the files yet
-            return new ObservedRebuild(files.phase().equals("fetching") ? Stage.FETCHING : Stage.INSTALLING, 0, files.bytesDone(), files.bytesTotal());
+        // Otherwise the primary may not have selected the files yet.
+        if (files != null && files.bytesTotal() > 0) {
+            return new ObservedRebuild(
+                    files.phase().equals("fetching") ? Stage.FETCHING : Stage.INSTALLING,
+                    0,
+                    files.bytesDone(),
+                    files.bytesTotal());
         }
         Lsn last = replica.lastLsn();
-        Stage stage = last.compareTo(end) >= 0 ? Stage.CAUGHT_UP : last.compareTo(from) > 0 ? Stage.LOG : Stage.NOT_STARTED;
+        Stage stage =
+                last.compareTo(end) >= 0
+                        ? Stage.CAUGHT_UP
+                        : last.compareTo(from) > 0 ? Stage.LOG : Stage.NOT_STARTED;
         return new ObservedRebuild(stage, from.value(), last.value(), end.value());
     }
 
     /** Returns whether the replica has completed a fraction (0 to 1) of a stage. */
     boolean hasReached(Stage target, double fraction) {
-        return stage.compareTo(target) > 0 || stage == target && at - from >= fraction * (to - from);
+        return stage.compareTo(target) > 0
+                || stage == target && at - from >= fraction * (to - from);
     }
 
     @Override
@@ -54,7 +66,9 @@ record ObservedRebuild(Stage stage, long from, long at, long to) {
         return switch (stage) {
             case NOT_STARTED -> "not started";
             case FETCHING -> "fetching files, %d of %d MB".formatted(at / MB, to / MB);
-            case INSTALLING -> "verifying or installing files, %d of %d MB fetched".formatted(at / MB, to / MB);
+            case INSTALLING ->
+                    "verifying or installing files, %d of %d MB fetched"
+                            .formatted(at / MB, to / MB);
             case LOG -> "replicating the log, LSN %d of %d".formatted(at, to);
             case CAUGHT_UP -> "caught up at LSN %d".formatted(at);
         };

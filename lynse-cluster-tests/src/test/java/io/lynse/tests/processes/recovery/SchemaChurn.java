@@ -3,6 +3,7 @@ package io.lynse.tests.processes.recovery;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Until it is closed, creates collections, writes a few rows to each, and drops an earlier one. Afterwards every acknowledged change must hold, and no partly created or partly dropped collection may block its name. */
+/**
+ * Until it is closed, creates collections, writes a few rows to each, and drops an earlier one.
+ * Afterwards every acknowledged change must hold, and no partly created or partly dropped
+ * collection may block its name.
+ */
 final class SchemaChurn implements AutoCloseable {
 
     /** Enough ids to reach every group. */
@@ -55,12 +60,19 @@ final class SchemaChurn implements AutoCloseable {
     private void churn() {
         for (int i = 0; !stopping; i++) {
             String name = "churn-" + run + "-" + i;
-            if (succeeds("/required_collection", name, Map.of("dim", 1)) && succeeds("/add", name, rows())) populated.add(name);
-            else inDoubt.add(name);
+            if (succeeds("/required_collection", name, Map.of("dim", 1))
+                    && succeeds("/add", name, rows())) {
+                populated.add(name);
+            } else {
+                inDoubt.add(name);
+            }
             if (populated.size() <= KEPT) continue;
             String oldest = populated.removeFirst();
-            if (succeeds("/drop_collection", oldest, Map.of())) dropped.add(oldest);
-            else inDoubt.add(oldest);
+            if (succeeds("/drop_collection", oldest, Map.of())) {
+                dropped.add(oldest);
+            } else {
+                inDoubt.add(oldest);
+            }
         }
     }
 
@@ -68,8 +80,11 @@ final class SchemaChurn implements AutoCloseable {
     List<String> problems() throws IOException {
         var problems = new ArrayList<String>();
         for (String name : populated) {
-            if (!exists(name)) problems.add(name + " was acknowledged but is missing");
-            else if (size(name) != ROWS) problems.add(name + " holds " + size(name) + " rows instead of " + ROWS);
+            if (!exists(name)) {
+                problems.add(name + " was acknowledged but is missing");
+            } else if (size(name) != ROWS) {
+                problems.add(name + " holds " + size(name) + " rows instead of " + ROWS);
+            }
         }
         for (String name : lastOf(dropped)) {
             if (exists(name)) problems.add(name + " was dropped but still exists");
@@ -78,20 +93,37 @@ final class SchemaChurn implements AutoCloseable {
         names.addAll(lastOf(dropped));
         names.addAll(lastOf(inDoubt));
         for (String name : names) {
-            ApiResponse opened = api.postWithRetry("/required_collection", collectionBody(name, Map.of("dim", 1, "drop_if_exists", true)));
+            ApiResponse opened =
+                    api.postWithRetry(
+                            "/required_collection",
+                            collectionBody(name, Map.of("dim", 1, "drop_if_exists", true)));
             ApiResponse added = post("/add", name, rows());
-            if (opened.status() != 200 || added.status() != 200) problems.add(name + " cannot be re-created: " + opened + ", " + added);
-            else if (size(name) != ROWS) problems.add(name + " was re-created and holds " + size(name) + " rows instead of " + ROWS);
+            if (opened.status() != 200 || added.status() != 200) {
+                problems.add(name + " cannot be re-created: " + opened + ", " + added);
+            } else if (size(name) != ROWS) {
+                problems.add(
+                        name
+                                + " was re-created and holds "
+                                + size(name)
+                                + " rows instead of "
+                                + ROWS);
+            }
         }
         return problems;
     }
 
     private boolean exists(String name) {
-        return api.callWithRetry("/is_collection_exists", collectionBody(name, Map.of())).get("exists").booleanValue();
+        return api.callWithRetry("/is_collection_exists", collectionBody(name, Map.of()))
+                .get("exists")
+                .booleanValue();
     }
 
     private int size(String name) throws IOException {
-        return post("/collection_shape", name, Map.of()).orFail(name).params().at("/shape/0").intValue();
+        return post("/collection_shape", name, Map.of())
+                .orFail(name)
+                .params()
+                .at("/shape/0")
+                .intValue();
     }
 
     private boolean succeeds(String path, String name, Map<String, ?> more) {
@@ -107,11 +139,16 @@ final class SchemaChurn implements AutoCloseable {
     }
 
     private Map<String, Object> collectionBody(String name, Map<String, ?> more) {
-        return RequestBodies.merge(Map.of("database_name", database, "collection_name", name), more);
+        return RequestBodies.merge(
+                Map.of("database_name", database, "collection_name", name), more);
     }
 
     private static Map<String, Object> rows() {
-        return Map.of("ids", IntStream.range(0, ROWS).boxed().toList(), "vectors", Collections.nCopies(ROWS, List.of(1.0)));
+        return Map.of(
+                "ids",
+                IntStream.range(0, ROWS).boxed().toList(),
+                "vectors",
+                Collections.nCopies(ROWS, List.of(1.0)));
     }
 
     private static List<String> lastOf(List<String> names) {

@@ -14,11 +14,7 @@ import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 import io.lynse.tests.docs.Troubleshooting;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -26,15 +22,26 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+
 import tools.jackson.databind.JsonNode;
 
-/** A group of two and a coordinator that use only TLS. The replica stores the metadata, so a failover is possible while the primary is unreachable. */
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A group of two and a coordinator that use only TLS. The replica stores the metadata, so a
+ * failover is possible while the primary is unreachable.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CertificatesE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final Map<String, Object> ROWS = Map.of("database_name", "db", "collection_name", "rows");
+    private static final Map<String, Object> ROWS =
+            Map.of("database_name", "db", "collection_name", "rows");
 
     private Certificate trusted;
     private Certificate untrusted;
@@ -47,13 +54,24 @@ class CertificatesE2E {
         Path directory = Repository.freshDirectory("certificates");
         trusted = Certificate.generate(directory, "own");
         untrusted = Certificate.generate(directory, "foreign");
-        cluster = Cluster.builder(directory).group("primary", "replica").metadataOwners("replica").https().environment(trusted.environment(trusted))
-                .coordinatorFlags("--health-failures", "8")
-                .build();
+        cluster =
+                Cluster.builder(directory)
+                        .group("primary", "replica")
+                        .metadataOwners("replica")
+                        .https()
+                        .environment(trusted.environment(trusted))
+                        .coordinatorFlags("--health-failures", "8")
+                        .build();
         primary = cluster.node("primary");
         cluster.start();
-        api = new Api(httpsUri(cluster.coordinator()), "").trusting(Tls.of(new TlsSettings(null, null, trusted.certificate())).context());
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get("/readyz").status() == 200);
+        api =
+                new Api(httpsUri(cluster.coordinator()), "")
+                        .trusting(
+                                Tls.of(new TlsSettings(null, null, trusted.certificate()))
+                                        .context());
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> api.get("/readyz").status() == 200);
     }
 
     @AfterAll
@@ -64,17 +82,37 @@ class CertificatesE2E {
     @Test
     @Order(1)
     void rejectsKeyOfAnotherCertificate() {
-        assertThatThrownBy(() -> Tls.of(new TlsSettings(trusted.certificate(), untrusted.privateKey(), null)))
-                .hasMessageContaining("--tls-private-key").hasMessageContaining("match");
+        assertThatThrownBy(
+                        () ->
+                                Tls.of(
+                                        new TlsSettings(
+                                                trusted.certificate(),
+                                                untrusted.privateKey(),
+                                                null)))
+                .hasMessageContaining("--tls-private-key")
+                .hasMessageContaining("match");
     }
 
     @Test
     @Order(2)
     void clientsReplicationAndMetadataUseTls() throws IOException {
-        await().atMost(TIMEOUT).until(() -> api.post("/create_database", Map.of("database_name", "db")).status() == 200);
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                api.post("/create_database", Map.of("database_name", "db")).status()
+                                        == 200);
         api.callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", 2)));
-        api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of("a"), "vectors", List.of(List.of(1, 0)))));
-        assertThat(api.call("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 0)))).at("/items/ids/0").stringValue()).isEqualTo("a");
+        api.call(
+                "/add",
+                RequestBodies.merge(
+                        ROWS, Map.of("ids", List.of("a"), "vectors", List.of(List.of(1, 0)))));
+        assertThat(
+                        api.call(
+                                        "/search",
+                                        RequestBodies.merge(ROWS, Map.of("vector", List.of(1, 0))))
+                                .at("/items/ids/0")
+                                .stringValue())
+                .isEqualTo("a");
         awaitActiveReplica();
         assertThat(group().get("primary").stringValue()).isEqualTo(httpsUri(primary));
 
@@ -82,7 +120,10 @@ class CertificatesE2E {
         assertThat(plain.status()).as("%s", plain).isEqualTo(400);
     }
 
-    /** The coordinator is paused during the restart, so it only sees a running node with an untrusted certificate. That must not cause a failover. */
+    /**
+     * The coordinator is paused during the restart, so it only sees a running node with an
+     * untrusted certificate. That must not cause a failover.
+     */
     @Test
     @Order(3)
     void primaryWithUntrustedCertificateIsReportedButNotReplaced() throws IOException {
@@ -90,21 +131,43 @@ class CertificatesE2E {
         primary.kill();
         Node changed = primary.withEnvironment(untrusted.environment(trusted)).start();
         try (changed) {
-            Api direct = new Api(httpsUri(changed), "").trusting(Tls.of(new TlsSettings(null, null, untrusted.certificate())).context());
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> direct.get("/readyz").status() == 200);
+            Api direct =
+                    new Api(httpsUri(changed), "")
+                            .trusting(
+                                    Tls.of(new TlsSettings(null, null, untrusted.certificate()))
+                                            .context());
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> direct.get("/readyz").status() == 200);
             cluster.coordinator().resume();
-            await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> primaryStatus().path("state").asString().equals("wrong_certificate"));
-            Troubleshooting.assertDocumented("A node's certificate is not believed", primaryStatus().get("reason").stringValue());
+            await().atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(
+                            () ->
+                                    primaryStatus()
+                                            .path("state")
+                                            .asString()
+                                            .equals("wrong_certificate"));
+            Troubleshooting.assertDocumented(
+                    "A node's certificate is not believed",
+                    primaryStatus().get("reason").stringValue());
             // Twice the time after which an unresponsive primary would be replaced.
-            await().during(Duration.ofSeconds(16)).atMost(TIMEOUT).until(() -> group().get("primary").stringValue().equals(httpsUri(primary)));
+            await().during(Duration.ofSeconds(16))
+                    .atMost(TIMEOUT)
+                    .until(() -> group().get("primary").stringValue().equals(httpsUri(primary)));
         }
         primary.start();
         awaitActiveReplica();
-        api.call("/add", RequestBodies.merge(ROWS, Map.of("ids", List.of("b"), "vectors", List.of(List.of(0, 1)))));
+        api.call(
+                "/add",
+                RequestBodies.merge(
+                        ROWS, Map.of("ids", List.of("b"), "vectors", List.of(List.of(0, 1)))));
     }
 
     private void awaitActiveReplica() {
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> group().at("/replicas/0/state").asString().equals("active"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> group().at("/replicas/0/state").asString().equals("active"));
     }
 
     private JsonNode group() throws IOException {

@@ -8,32 +8,54 @@ import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.processes.Traffic;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
-/** Rotates all API keys of a running cluster, in the three rounds of docs/operations/keys.md, while a client writes and reads. */
+/**
+ * Rotates all API keys of a running cluster, in the three rounds of docs/operations/keys.md, while
+ * a client writes and reads.
+ */
 @Tag("long")
 class KeyRotationE2E {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-    /** The key in use and an additional accepted key. Client keys and shard keys are derived from them and are distinct. */
+    /**
+     * The key in use and an additional accepted key. Client keys and shard keys are derived from
+     * them and are distinct.
+     */
     private record Keys(String current, String accepted) {
 
         Map<String, String> ofShard() {
-            return environment("LYNSE_API_KEY", "shard-" + current, "LYNSE_ACCEPTED_API_KEYS", accepted.isEmpty() ? "" : "shard-" + accepted);
+            return environment(
+                    "LYNSE_API_KEY",
+                    "shard-" + current,
+                    "LYNSE_ACCEPTED_API_KEYS",
+                    accepted.isEmpty() ? "" : "shard-" + accepted);
         }
 
         Map<String, String> ofCoordinator() {
-            var environment = environment("LYNSE_API_KEY", "client-" + current, "LYNSE_ACCEPTED_API_KEYS", accepted.isEmpty() ? "" : "client-" + accepted);
-            ofShard().forEach((name, value) -> environment.putIfAbsent(name.replace("API_KEY", "SHARD_API_KEY"), value));
+            var environment =
+                    environment(
+                            "LYNSE_API_KEY",
+                            "client-" + current,
+                            "LYNSE_ACCEPTED_API_KEYS",
+                            accepted.isEmpty() ? "" : "client-" + accepted);
+            ofShard()
+                    .forEach(
+                            (name, value) ->
+                                    environment.putIfAbsent(
+                                            name.replace("API_KEY", "SHARD_API_KEY"), value));
             return environment;
         }
 
@@ -44,10 +66,12 @@ class KeyRotationE2E {
         }
     }
 
-    private static final List<Keys> ROUNDS = List.of(new Keys("old", "new"), new Keys("new", "old"), new Keys("new", ""));
+    private static final List<Keys> ROUNDS =
+            List.of(new Keys("old", "new"), new Keys("new", "old"), new Keys("new", ""));
 
     @SuppressWarnings("NullAway.Init") // The test starts the cluster.
     private Cluster cluster;
+
     private volatile Api client = Api.at(1);
 
     @AfterEach
@@ -59,7 +83,13 @@ class KeyRotationE2E {
     void rollingKeyRotationFailsNoRequest() throws IOException {
         start(new Keys("old", ""));
         Map<String, ?> rows = Map.of("database_name", "keys", "collection_name", "rows");
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> client.post("/create_database", Map.of("database_name", "keys")).status() == 200);
+        await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () ->
+                                client.post("/create_database", Map.of("database_name", "keys"))
+                                                .status()
+                                        == 200);
         client.call("/required_collection", RequestBodies.merge(rows, Map.of("dim", 2)));
         awaitHealthy();
 
@@ -71,7 +101,8 @@ class KeyRotationE2E {
                     awaitHealthy();
                 }
                 for (int i = 0; i < cluster.coordinators().size(); i++) {
-                    // Like a load balancer, send no new requests to the coordinator that is being restarted.
+                    // Like a load balancer, send no new requests to the coordinator that is being
+                    // restarted.
                     switchClient(cluster.coordinators().get(1 - i), client.apiKey(), traffic);
                     restart(cluster.coordinators().get(i), round.ofCoordinator());
                 }
@@ -83,16 +114,30 @@ class KeyRotationE2E {
         }
 
         assertRejectedEverywhere("old");
-        assertThat(client.post("/collection_shape", rows).orFail("shape").params().at("/shape/0").asInt()).isEqualTo(traffic.requests() / 2);
+        assertThat(
+                        client.post("/collection_shape", rows)
+                                .orFail("shape")
+                                .params()
+                                .at("/shape/0")
+                                .asInt())
+                .isEqualTo(traffic.requests() / 2);
         cluster.nodes().forEach(node -> assertThat(node.output()).doesNotContain("-old", "-new"));
-        System.out.printf("keys rotated during %d requests, none failed, longest latency %s%n", traffic.requests(), traffic.longest());
+        System.out.printf(
+                "keys rotated during %d requests, none failed, longest latency %s%n",
+                traffic.requests(), traffic.longest());
     }
 
     private void start(Keys keys) throws IOException {
-        cluster = Cluster.builder("key-rotation").group("m0", "m1", "m2").metadataOwners("m0", "m1", "m2").coordinators("c0", "c1")
-                .environment(keys.ofShard())
-                .customize(List.of("c0", "c1"), node -> node.withEnvironment(keys.ofCoordinator()))
-                .build();
+        cluster =
+                Cluster.builder("key-rotation")
+                        .group("m0", "m1", "m2")
+                        .metadataOwners("m0", "m1", "m2")
+                        .coordinators("c0", "c1")
+                        .environment(keys.ofShard())
+                        .customize(
+                                List.of("c0", "c1"),
+                                node -> node.withEnvironment(keys.ofCoordinator()))
+                        .build();
         cluster.start().coordinators().forEach(Node::awaitReady);
         client = cluster.api().withKey("client-old");
     }
@@ -102,7 +147,10 @@ class KeyRotationE2E {
         cluster.reconfigure(node.name(), environment).start().awaitReady();
     }
 
-    /** Switches the client to a coordinator and key, and waits until the requests in flight have completed. */
+    /**
+     * Switches the client to a coordinator and key, and waits until the requests in flight have
+     * completed.
+     */
     private void switchClient(Node coordinator, String key, Traffic traffic) {
         client = coordinator.api().withKey(key);
         int before = traffic.requests();
@@ -111,16 +159,32 @@ class KeyRotationE2E {
 
     /** Waits until every member is in sync and the metadata owners are healthy. */
     private void awaitHealthy() {
-        await("a healthy cluster").atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            JsonNode info = client.clusterInfo();
-            return info.path("degraded_reasons").isEmpty()
-                    && info.at("/shard_groups/0/replicas").valueStream().filter(replica -> replica.path("state").asString().equals("active")).count() == 2;
-        });
+        await("a healthy cluster")
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> {
+                            JsonNode info = client.clusterInfo();
+                            return info.path("degraded_reasons").isEmpty()
+                                    && info.at("/shard_groups/0/replicas")
+                                                    .valueStream()
+                                                    .filter(
+                                                            replica ->
+                                                                    replica.path("state")
+                                                                            .asString()
+                                                                            .equals("active"))
+                                                    .count()
+                                            == 2;
+                        });
     }
 
     private void assertRejectedEverywhere(String key) throws IOException {
         for (Node node : cluster.nodes()) {
-            for (String kind : List.of("shard-", "client-")) assertThat(node.api().withKey(kind + key).get("/list_databases").status()).as(node.name()).isEqualTo(401);
+            for (String kind : List.of("shard-", "client-")) {
+                assertThat(node.api().withKey(kind + key).get("/list_databases").status())
+                        .as(node.name())
+                        .isEqualTo(401);
+            }
         }
     }
 }

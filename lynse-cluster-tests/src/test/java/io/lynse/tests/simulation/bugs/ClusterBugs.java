@@ -22,6 +22,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.replication.RequestKey;
 import io.lynse.tests.simulation.PlantedBug;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Planted bugs in the metadata and the coordinators. Each wraps the production logic and changes its inputs or outputs. */
+/**
+ * Planted bugs in the metadata and the coordinators. Each wraps the production logic and changes
+ * its inputs or outputs.
+ */
 final class ClusterBugs {
 
     private ClusterBugs() {}
@@ -37,43 +41,103 @@ final class ClusterBugs {
     static final class PromoteStale extends PlantedBug {
         private final Map<String, Observation.Reported> lastObservations = new HashMap<>();
 
-        /** Promotes any member that responds, where the correct policy would promote another one or wait. */
+        /**
+         * Promotes any member that responds, where the correct policy would promote another one or
+         * wait.
+         */
         @Override
-        public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
-            if (event instanceof GroupMonitorCore.Event.Probed(String uri, Observation observation)) {
-                if (observation instanceof Observation.Reported observed) lastObservations.put(uri, observed);
-                else lastObservations.remove(uri);
+        public List<GroupMonitorCore.Action> actions(
+                GroupMonitorCore monitor,
+                ShardGroupImage group,
+                GroupMonitorCore.Event event,
+                List<GroupMonitorCore.Action> actions) {
+            if (event
+                    instanceof GroupMonitorCore.Event.Probed(String uri, Observation observation)) {
+                if (observation instanceof Observation.Reported observed) {
+                    lastObservations.put(uri, observed);
+                } else {
+                    lastObservations.remove(uri);
+                }
             }
-            return actions.stream().map(action -> action instanceof GroupMonitorCore.Action.ProposePromotion || action instanceof GroupMonitorCore.Action.RequestPeerProbes ? promoteAnyMember(group, action) : action).toList();
+            return actions.stream()
+                    .map(
+                            action ->
+                                    action instanceof GroupMonitorCore.Action.ProposePromotion
+                                                    || action
+                                                            instanceof
+                                                            GroupMonitorCore.Action
+                                                                    .RequestPeerProbes
+                                            ? promoteAnyMember(group, action)
+                                            : action)
+                    .toList();
         }
 
-        private GroupMonitorCore.Action promoteAnyMember(ShardGroupImage group, GroupMonitorCore.Action correct) {
+        private GroupMonitorCore.Action promoteAnyMember(
+                ShardGroupImage group, GroupMonitorCore.Action correct) {
             for (MemberImage member : group.members()) {
                 Observation.Reported observed = lastObservations.get(member.uri());
                 if (observed == null || !member.is(observed.node())) continue;
-                return new GroupMonitorCore.Action.ProposePromotion(new FailoverDecision.Promote(group.id(), member, group.epoch(), observed.report().seenEpoch(), false, PromotionCause.SILENT, Lsn.NONE));
+                return new GroupMonitorCore.Action.ProposePromotion(
+                        new FailoverDecision.Promote(
+                                group.id(),
+                                member,
+                                group.epoch(),
+                                observed.report().seenEpoch(),
+                                false,
+                                PromotionCause.SILENT,
+                                Lsn.NONE));
             }
             return correct;
         }
 
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            if (!(command instanceof Command.UnderLease(_, Command.Promote(var id, var candidate, Epoch expected, Epoch seen, _)))) return super.decide(image, command);
+            if (!(command
+                    instanceof
+                    Command.UnderLease(
+                            _,
+                            Command.Promote(
+                                    var id,
+                                    var candidate,
+                                    Epoch expected,
+                                    Epoch seen,
+                                    _)))) {
+                return super.decide(image, command);
+            }
             ShardGroupImage group = image.group(id);
             if (!group.epoch().equals(expected)) return super.decide(image, command);
             var others = new ArrayList<ReplicaImage>();
-            for (ReplicaImage replica : group.replicas()) if (!replica.member().equals(candidate)) others.add(replica);
-            if (!group.primary().equals(candidate)) others.add(new ReplicaImage(group.primary(), ReplicaState.STALE));
+            for (ReplicaImage replica : group.replicas()) {
+                if (!replica.member().equals(candidate)) others.add(replica);
+            }
+            if (!group.primary().equals(candidate)) {
+                others.add(new ReplicaImage(group.primary(), ReplicaState.STALE));
+            }
             Epoch next = (seen.compareTo(expected) > 0 ? seen : expected).next();
-            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, candidate, next, others, group.floor())));
+            return new Decision.Accepted(
+                    List.of(
+                            new MetadataRecord.PrimaryPromoted(
+                                    id, candidate, next, others, group.floor())));
         }
     }
 
     /** The only member of a group is not promoted after a restart. */
     static final class AloneNotPromoted extends PlantedBug {
         @Override
-        public List<GroupMonitorCore.Action> actions(GroupMonitorCore monitor, ShardGroupImage group, GroupMonitorCore.Event event, List<GroupMonitorCore.Action> actions) {
-            return group.replicas().isEmpty() ? actions.stream().filter(action -> !(action instanceof GroupMonitorCore.Action.ProposePromotion)).toList() : actions;
+        public List<GroupMonitorCore.Action> actions(
+                GroupMonitorCore monitor,
+                ShardGroupImage group,
+                GroupMonitorCore.Event event,
+                List<GroupMonitorCore.Action> actions) {
+            return group.replicas().isEmpty()
+                    ? actions.stream()
+                            .filter(
+                                    action ->
+                                            !(action
+                                                    instanceof
+                                                    GroupMonitorCore.Action.ProposePromotion))
+                            .toList()
+                    : actions;
         }
     }
 
@@ -82,10 +146,27 @@ final class ClusterBugs {
         @Override
         public Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
-            if (!(command instanceof Command.UnderLease(_, Command.BindNode(var id, String uri, var node))) || !(decision instanceof Decision.Accepted(var records))) return decision;
-            boolean active = image.group(id).replicas().stream().anyMatch(replica -> replica.member().uri().equals(uri) && replica.state() == ReplicaState.ACTIVE);
+            if (!(command
+                            instanceof
+                            Command.UnderLease(_, Command.BindNode(var id, String uri, var node)))
+                    || !(decision instanceof Decision.Accepted(var records))) {
+                return decision;
+            }
+            boolean active =
+                    image.group(id).replicas().stream()
+                            .anyMatch(
+                                    replica ->
+                                            replica.member().uri().equals(uri)
+                                                    && replica.state() == ReplicaState.ACTIVE);
             if (!active || records.isEmpty()) return decision;
-            return new Decision.Accepted(List.of(records.getFirst(), new MetadataRecord.ReplicaMarked(id, new MemberImage(uri, node), ReplicaState.ACTIVE, Lsn.NONE)));
+            return new Decision.Accepted(
+                    List.of(
+                            records.getFirst(),
+                            new MetadataRecord.ReplicaMarked(
+                                    id,
+                                    new MemberImage(uri, node),
+                                    ReplicaState.ACTIVE,
+                                    Lsn.NONE)));
         }
     }
 
@@ -93,12 +174,26 @@ final class ClusterBugs {
     static final class NoVersion extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            return super.decide(image, switch (command) {
-                case Command.MarkActive(var group, var member, var epoch, _) -> new Command.MarkActive(group, member, epoch, image.group(group).version());
-                case Command.MarkStale(var group, var member, var epoch, _, var committed) ->
-                    new Command.MarkStale(group, member, epoch, image.group(group).version(), committed);
-                default -> command;
-            });
+            return super.decide(
+                    image,
+                    switch (command) {
+                        case Command.MarkActive(var group, var member, var epoch, _) ->
+                                new Command.MarkActive(
+                                        group, member, epoch, image.group(group).version());
+                        case Command.MarkStale(
+                                        var group,
+                                        var member,
+                                        var epoch,
+                                        _,
+                                        var committed) ->
+                                new Command.MarkStale(
+                                        group,
+                                        member,
+                                        epoch,
+                                        image.group(group).version(),
+                                        committed);
+                        default -> command;
+                    });
         }
     }
 
@@ -106,7 +201,11 @@ final class ClusterBugs {
     static final class TakeoverWithoutCount extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            return super.decide(image, command instanceof Command.AcquireLease(var holder, var seen, _) ? new Command.AcquireLease(holder, seen, image.lease().renewals()) : command);
+            return super.decide(
+                    image,
+                    command instanceof Command.AcquireLease(var holder, var seen, _)
+                            ? new Command.AcquireLease(holder, seen, image.lease().renewals())
+                            : command);
         }
     }
 
@@ -128,7 +227,11 @@ final class ClusterBugs {
     static final class NoFence extends PlantedBug {
         @Override
         public Decision decide(ClusterImage image, Command command) {
-            return super.decide(image, command instanceof Command.UnderLease(_, Command inner) ? new Command.UnderLease(image.lease().epoch(), inner) : command);
+            return super.decide(
+                    image,
+                    command instanceof Command.UnderLease(_, Command inner)
+                            ? new Command.UnderLease(image.lease().epoch(), inner)
+                            : command);
         }
     }
 
@@ -144,7 +247,8 @@ final class ClusterBugs {
     static final class PartIsWhole extends PlantedBug {
         @Override
         public Optional<LynseError> clientError(List<PartOutcome> outcomes, Ids ids) {
-            return super.clientError(outcomes, ids).filter(error -> !(error instanceof LynseError.PartialWrite));
+            return super.clientError(outcomes, ids)
+                    .filter(error -> !(error instanceof LynseError.PartialWrite));
         }
     }
 
@@ -164,7 +268,10 @@ final class ClusterBugs {
         }
     }
 
-    /** A rejected retry is reported as a rejection, although an earlier attempt has an unknown outcome. */
+    /**
+     * A rejected retry is reported as a rejection, although an earlier attempt has an unknown
+     * outcome.
+     */
     static final class UnknownMadeDefinite extends PlantedBug {
         @Override
         public WriteAttempts afterNoResponse(WriteAttempts attempts) {
@@ -185,7 +292,8 @@ final class ClusterBugs {
         @Override
         public CircuitBreakerRegistry breakers(int failures) {
             CircuitBreakerRegistry breakers = super.breakers(failures);
-            breakers.getEventPublisher().onEntryAdded(added -> added.getAddedEntry().transitionToDisabledState());
+            breakers.getEventPublisher()
+                    .onEntryAdded(added -> added.getAddedEntry().transitionToDisabledState());
             return breakers;
         }
     }

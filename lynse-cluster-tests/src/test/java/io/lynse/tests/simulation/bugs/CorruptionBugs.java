@@ -11,11 +11,15 @@ import io.lynse.shard.replication.ReplicationMessage.Corrupt;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Planted bugs in the handling of corruption. Each wraps the production logic and changes its inputs or outputs. */
+/**
+ * Planted bugs in the handling of corruption. Each wraps the production logic and changes its
+ * inputs or outputs.
+ */
 final class CorruptionBugs {
 
     private CorruptionBugs() {}
@@ -44,8 +48,17 @@ final class CorruptionBugs {
         public List<Event> events(SimNode node, Event event) {
             if (event instanceof Event.ChecksumComputed computed) last.put(node.address, computed);
             Event.ChecksumComputed own = last.get(node.address);
-            boolean differs = event instanceof Event.Received(_, Compare compare) && own != null && compare.lsn().equals(own.lsn()) && !compare.checksum().equals(own.checksum());
-            return differs ? List.of(event, new Event.CorruptionDetected(DataIntegrity.DAMAGED, "the primary has another state")) : List.of(event);
+            boolean differs =
+                    event instanceof Event.Received(_, Compare compare)
+                            && own != null
+                            && compare.lsn().equals(own.lsn())
+                            && !compare.checksum().equals(own.checksum());
+            return differs
+                    ? List.of(
+                            event,
+                            new Event.CorruptionDetected(
+                                    DataIntegrity.DAMAGED, "the primary has another state"))
+                    : List.of(event);
         }
     }
 
@@ -53,7 +66,10 @@ final class CorruptionBugs {
     static final class DamagedStaysActive extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.CorruptionDetected corrupt && corrupt.state() == DataIntegrity.LOST ? List.of() : List.of(event);
+            return event instanceof Event.CorruptionDetected corrupt
+                            && corrupt.state() == DataIntegrity.LOST
+                    ? List.of()
+                    : List.of(event);
         }
     }
 
@@ -61,7 +77,9 @@ final class CorruptionBugs {
     static final class DamageUntold extends PlantedBug {
         @Override
         public List<Effect> effects(SimNode node, List<Effect> effects) {
-            return effects.stream().filter(effect -> !(effect instanceof Effect.Send(_, Corrupt _))).toList();
+            return effects.stream()
+                    .filter(effect -> !(effect instanceof Effect.Send(_, Corrupt _)))
+                    .toList();
         }
     }
 
@@ -70,11 +88,22 @@ final class CorruptionBugs {
         @Override
         public List<Event> events(SimNode node, Event event) {
             var leading = node.leading();
-            boolean awaitsRebuild = leading != null && event instanceof Event.Received(MemberImage from, Corrupt _) && !leading.members().contains(from);
-            if (!awaitsRebuild || !(event instanceof Event.Received(MemberImage from, Corrupt(var fence, long stream)))) return List.of(event);
+            boolean awaitsRebuild =
+                    leading != null
+                            && event instanceof Event.Received(MemberImage from, Corrupt _)
+                            && !leading.members().contains(from);
+            if (!awaitsRebuild
+                    || !(event
+                            instanceof
+                            Event.Received(MemberImage from, Corrupt(var fence, long stream)))) {
+                return List.of(event);
+            }
             var last = new Lsn(node.disk.last());
             return List.of(
-                    new Event.Received(from, new Report(fence, stream, node.disk.recoveredLog().history(), Lsn.NONE)),
+                    new Event.Received(
+                            from,
+                            new Report(
+                                    fence, stream, node.disk.recoveredLog().history(), Lsn.NONE)),
                     new Event.Received(from, new Ack(fence, stream, last, last.next(), 0)));
         }
     }

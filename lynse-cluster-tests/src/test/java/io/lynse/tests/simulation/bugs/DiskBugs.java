@@ -12,11 +12,15 @@ import io.lynse.shard.replication.ReplicationMessage.Accept;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Planted bugs about the identity and trustworthiness of disks. Each wraps the production logic and changes its inputs or outputs. */
+/**
+ * Planted bugs about the identity and trustworthiness of disks. Each wraps the production logic and
+ * changes its inputs or outputs.
+ */
 final class DiskBugs {
 
     private DiskBugs() {}
@@ -28,23 +32,34 @@ final class DiskBugs {
         }
     }
 
-    /** A node trusts the address stored on its disk, so on a copied disk it impersonates the original node. */
+    /**
+     * A node trusts the address stored on its disk, so on a copied disk it impersonates the
+     * original node.
+     */
     static final class CopyTakesPlace extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
             PersistentState.Assignment assignment = node.disk.state.assignment();
-            return assignment != null && event instanceof Event.ViewReceived(var view, _) ? List.of(new Event.ViewReceived(view, assignment.uri())) : List.of(event);
+            return assignment != null && event instanceof Event.ViewReceived(var view, _)
+                    ? List.of(new Event.ViewReceived(view, assignment.uri()))
+                    : List.of(event);
         }
     }
 
-    /** A primary keeps a member in the in-sync set although its disk has lost entries that it acknowledged. */
+    /**
+     * A primary keeps a member in the in-sync set although its disk has lost entries that it
+     * acknowledged.
+     */
     static final class TrustOldDisk extends PlantedBug {
         private final Map<String, Report> lastReports = new HashMap<>();
 
         @Override
         public List<Event> events(SimNode node, Event event) {
-            if (event instanceof Event.Received(MemberImage from, Report report)) lastReports.put(node.address + from, report);
-            else lastReports.clear();
+            if (event instanceof Event.Received(MemberImage from, Report report)) {
+                lastReports.put(node.address + from, report);
+            } else {
+                lastReports.clear();
+            }
             return List.of(event);
         }
 
@@ -58,8 +73,13 @@ final class DiskBugs {
             Report report = lastReports.get(node.address + stale.member());
             MemberCore.InSyncMembers leading = node.leading();
             if (report == null || leading == null) return effect;
-            Lsn last = report.history().last(); // an older copy of the member's own disk is a prefix of this log
-            return last.compareTo(leading.committed()) < 0 ? new Effect.Send(stale.member(), new Accept(report.fence(), report.stream(), last, Lsn.NONE)) : effect;
+            // An older copy of the member's own disk is a prefix of this log.
+            Lsn last = report.history().last();
+            return last.compareTo(leading.committed()) < 0
+                    ? new Effect.Send(
+                            stale.member(),
+                            new Accept(report.fence(), report.stream(), last, Lsn.NONE))
+                    : effect;
         }
     }
 
@@ -75,7 +95,8 @@ final class DiskBugs {
     static final class NoFloor extends PlantedBug {
         @Override
         public ShardGroupImage groupSeenByMonitor(ShardGroupImage group) {
-            return new ShardGroupImage(group.id(), group.primary(), group.epoch(), group.version(), group.replicas());
+            return new ShardGroupImage(
+                    group.id(), group.primary(), group.epoch(), group.version(), group.replicas());
         }
     }
 
@@ -83,7 +104,9 @@ final class DiskBugs {
     static final class RetryForce extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.DiskFailed ? List.of(new Event.Fsynced(new Lsn(node.disk.last()))) : List.of(event);
+            return event instanceof Event.DiskFailed
+                    ? List.of(new Event.Fsynced(new Lsn(node.disk.last())))
+                    : List.of(event);
         }
     }
 }

@@ -11,9 +11,13 @@ import io.lynse.shard.replication.Event;
 import io.lynse.shard.replication.ReplicationMessage.Report;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
+
 import java.util.List;
 
-/** Planted bugs in forced promotions. Each wraps the production logic and changes its inputs or outputs. */
+/**
+ * Planted bugs in forced promotions. Each wraps the production logic and changes its inputs or
+ * outputs.
+ */
 final class ForcedPromotionBugs {
 
     private ForcedPromotionBugs() {}
@@ -23,9 +27,26 @@ final class ForcedPromotionBugs {
         @Override
         public Decision decide(ClusterImage image, Command command) {
             Decision decision = super.decide(image, command);
-            if (!(command instanceof Command.UnderLease(_, Command.ForcePromote(var id, _, var expected, _)))) return decision;
-            if (!(decision instanceof Decision.Accepted(var records)) || !(records.getFirst() instanceof MetadataRecord.PrimaryPromoted(_, var primary, _, var others, var floor))) return decision;
-            return new Decision.Accepted(List.of(new MetadataRecord.PrimaryPromoted(id, primary, expected, others, floor)));
+            if (!(command
+                    instanceof
+                    Command.UnderLease(_, Command.ForcePromote(var id, _, var expected, _)))) {
+                return decision;
+            }
+            if (!(decision instanceof Decision.Accepted(var records))
+                    || !(records.getFirst()
+                            instanceof
+                            MetadataRecord.PrimaryPromoted(
+                                    _,
+                                    var primary,
+                                    _,
+                                    var others,
+                                    var floor))) {
+                return decision;
+            }
+            return new Decision.Accepted(
+                    List.of(
+                            new MetadataRecord.PrimaryPromoted(
+                                    id, primary, expected, others, floor)));
         }
     }
 
@@ -42,7 +63,14 @@ final class ForcedPromotionBugs {
         @Override
         public List<Event> events(SimNode node, Event event) {
             return event instanceof Event.Received(MemberImage from, Report report)
-                    ? List.of(new Event.Received(from, new Report(report.fence(), report.stream(), report.history(), Lsn.NONE)))
+                    ? List.of(
+                            new Event.Received(
+                                    from,
+                                    new Report(
+                                            report.fence(),
+                                            report.stream(),
+                                            report.history(),
+                                            Lsn.NONE)))
                     : List.of(event);
         }
     }

@@ -2,11 +2,15 @@ package io.lynse.tests.simulation.bugs;
 
 import io.lynse.metadata.Durability;
 import io.lynse.tests.simulation.PlantedBug;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The planted bugs that the simulation must detect, one per protocol rule. A bug that also exists as a switch in the TLA+ model has the same name there (see docs/internals/replication-model.md). */
+/**
+ * The planted bugs that the simulation must detect, one per protocol rule. A bug that also exists
+ * as a switch in the TLA+ model has the same name there (see docs/internals/replication-model.md).
+ */
 final class PlantedBugs {
 
     private PlantedBugs() {}
@@ -50,7 +54,11 @@ final class PlantedBugs {
         ALL.put("retryUnderNewId", ClusterBugs.RetryUnderNewId::new);
         ALL.put("unknownMadeDefinite", ClusterBugs.UnknownMadeDefinite::new);
         ALL.put("installOldFiles", FollowerBugs.InstallOldFiles::new);
-        ALL.put("belowMinimum", () -> new PrimaryBugs.OtherDurability(configured -> new Durability(configured.synchronous(), 1)));
+        ALL.put(
+                "belowMinimum",
+                () ->
+                        new PrimaryBugs.OtherDurability(
+                                configured -> new Durability(configured.synchronous(), 1)));
         ALL.put("waitForNobody", () -> new PrimaryBugs.OtherDurability(_ -> Durability.ASYNC));
         ALL.put("readUnconfirmed", ReadBugs.ReadUnconfirmed::new);
         ALL.put("strongReadUnconfirmed", ReadBugs.StrongReadUnconfirmed::new);

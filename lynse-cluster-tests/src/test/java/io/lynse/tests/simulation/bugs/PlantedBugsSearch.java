@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,22 +18,26 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Finds the first seed that detects each planted bug. Run it with {@code mvn -Pplanted-bugs verify}, and select bugs with {@code -Dlynse.bugs=a,b}. */
+/**
+ * Finds the first seed that detects each planted bug. Run it with {@code mvn -Pplanted-bugs
+ * verify}, and select bugs with {@code -Dlynse.bugs=a,b}.
+ */
 class PlantedBugsSearch {
 
     private static final int SEEDS_MAX = Integer.getInteger("lynse.seeds", 5_000);
 
     /** Bugs that directly lose acknowledged writes must be detected by an early seed. */
-    private static final List<String> EASILY_DETECTED = List.of("ackBeforeFsync", "dropBeforeMarkStale", "unknownIsSuccess", "promoteStale");
+    private static final List<String> EASILY_DETECTED =
+            List.of("ackBeforeFsync", "dropBeforeMarkStale", "unknownIsSuccess", "promoteStale");
 
     private static final int EASILY_DETECTED_SEED_MAX = 200;
 
     static Set<String> bugs() {
         String selected = System.getProperty("lynse.bugs", "");
-        return selected.isEmpty() ? PlantedBugs.ALL.keySet() : new TreeSet<>(List.of(selected.split(",")));
+        return selected.isEmpty()
+                ? PlantedBugs.ALL.keySet()
+                : new TreeSet<>(List.of(selected.split(",")));
     }
 
     @ParameterizedTest
@@ -40,14 +48,30 @@ class PlantedBugsSearch {
         var found = new ConcurrentSkipListMap<Long, String>();
         var threads = new ArrayList<Thread>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-            threads.add(Thread.ofPlatform().start(() -> {
-                for (long seed = next.getAndIncrement(); seed <= SEEDS_MAX && found.isEmpty(); seed = next.getAndIncrement()) trySeed(bug, seed, found);
-            }));
+            threads.add(
+                    Thread.ofPlatform()
+                            .start(
+                                    () -> {
+                                        for (long seed = next.getAndIncrement();
+                                                seed <= SEEDS_MAX && found.isEmpty();
+                                                seed = next.getAndIncrement()) {
+                                            trySeed(bug, seed, found);
+                                        }
+                                    }));
         }
         for (Thread thread : threads) thread.join();
-        System.out.println(bug + (found.isEmpty() ? " not found" : " found by seed " + found.firstKey() + ": " + found.firstEntry().getValue()));
+        System.out.println(
+                bug
+                        + (found.isEmpty()
+                                ? " not found"
+                                : " found by seed "
+                                        + found.firstKey()
+                                        + ": "
+                                        + found.firstEntry().getValue()));
         assertThat(found).isNotEmpty();
-        if (EASILY_DETECTED.contains(bug)) assertThat(found.firstKey()).isLessThanOrEqualTo(EASILY_DETECTED_SEED_MAX);
+        if (EASILY_DETECTED.contains(bug)) {
+            assertThat(found.firstKey()).isLessThanOrEqualTo(EASILY_DETECTED_SEED_MAX);
+        }
     }
 
     private static void trySeed(String bug, long seed, Map<Long, String> found) {
@@ -57,7 +81,8 @@ class PlantedBugsSearch {
         } catch (Violation violation) {
             found.put(seed, String.valueOf(violation.getMessage()));
         } catch (IllegalArgumentException | IllegalStateException internalCheck) {
-            // The state machine's own checks stopped the run, so this seed does not test an invariant.
+            // The state machine's own checks stopped the run, so this seed does not test an
+            // invariant.
         }
     }
 }

@@ -7,94 +7,138 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
 /** Checks that the simulation is effective: each planted bug is detected by a known seed. */
 class PlantedBugsTest {
 
     /** For each bug, a seed that detects it and the invariant that is violated. */
-    static final List<Arguments> DETECTING_SEEDS = List.of(
-            arguments("ackBeforeFsync", 1, "in-sync members have every acknowledged write"),
-            arguments("dropBeforeMarkStale", 1, "in-sync members have every acknowledged write"),
-            arguments("unknownIsSuccess", 1, "no conflicting commits"),
-            arguments("promoteStale", 1, "a corrupt replica is not promoted"),
-            arguments("applyBeforeCommit", 1, "only committed entries are applied"),
-            arguments("truncateByLsn", 1, "applied prefixes agree"),
-            arguments("wipeKeepsId", 1, "all replicas rejoin the in-sync set"),
-            arguments("bindKeepsState", 23, "in-sync members have every acknowledged write"),
-            arguments("resumeEpoch", 21, "a restarted sole member is promoted again"),
-            arguments("noVersion", 43, "in-sync members have every acknowledged write"),
-            arguments("proposeBeforeCounting", 7, "in-sync members have every acknowledged write"),
-            arguments("commitLsnUnmatched", 1, "applied prefixes agree"),
-            arguments("answerRetryFromLog", 1, "a retry returns the original result"),
-            arguments("forgetWriteId", 336, "a retry returns the original result"),
-            arguments("readBeforeInherited", 7, "a read sees every acknowledged write"),
-            arguments("noEpochCheck", 8, "in-sync members have every acknowledged write"),
-            arguments("seenEpochVolatile", 8, "in-sync members have every acknowledged write"),
-            arguments("levelByKnownCommit", 4, "in-sync members have every acknowledged write"),
-            arguments("truncatePrimaryEnd", 782, "applied prefixes agree"),
-            arguments("lateTruncate", 412, "in-sync members have every acknowledged write"),
-            arguments("ackUnreconciled", 6, "in-sync members have every acknowledged write"),
-            arguments("ackWithoutId", 111, "in-sync members have every acknowledged write"),
-            arguments("serveBeforeAdopting", 14, "in-sync members have every acknowledged write"),
-            arguments("countMetadataSet", 42, "in-sync members have every acknowledged write"),
-            arguments("takeoverWithoutCount", 12, "at most one coordinator is the leader"),
-            arguments("noMargin", 47, "at most one coordinator is the leader"),
-            arguments("countFromReply", 3, "at most one coordinator is the leader"),
-            arguments("noFence", 23, "no command of an earlier lease is accepted"),
-            arguments("loseViewChange", 1, "all replicas rejoin the in-sync set"),
-            arguments("slowToLook", 4, "a dead primary is replaced immediately"),
-            arguments("breakerNeverOpens", 1, "an unresponsive primary is replaced"),
-            arguments("neverGiveUp", 6, "all replicas rejoin the in-sync set"),
-            arguments("retryUnderNewId", 1, "a write is applied at most once"),
-            arguments("unknownMadeDefinite", 1, "a rejected write is never committed"),
-            arguments("installOldFiles", 277, "in-sync members have every acknowledged write"),
-            arguments("belowMinimum", 6, "a commit needs min_active_members"),
-            arguments("waitForNobody", 1, "all replicas rejoin the in-sync set"),
-            arguments("readUnconfirmed", 1, "a read sees every acknowledged write"),
-            arguments("strongReadUnconfirmed", 107, "a read sees every acknowledged write"),
-            arguments("unconfirmedTooSoon", 1, "no unconfirmed read while a failover is possible"),
-            arguments("unconfirmedUntold", 3, "a read sees every acknowledged write"),
-            arguments("cutInDoubtTail", 1, "in-sync members have every acknowledged write"),
-            arguments("timeoutIsRefusal", 126, "a rejected write is never committed"),
-            arguments("deposedLeadsOn", 1, "all replicas rejoin the in-sync set"),
-            arguments("sumAtAnotherLsn", 1, "only corrupt data is marked for rebuild"),
-            arguments("neverCompared", 22, "divergence is detected in time"),
-            arguments("primaryIsRight", 7, "only corrupt data is marked for rebuild"),
-            arguments("damagedStaysActive", 6, "in-sync members have every acknowledged write"),
-            arguments("damageUntold", 6, "all replicas rejoin the in-sync set"),
-            arguments("countedInBeforeRefilled", 6, "a corrupt replica does not join the in-sync set"),
-            arguments("installDamagedFiles", 42, "a corrupt snapshot is never installed"),
-            arguments("promoteDamaged", 1, "a corrupt replica is not promoted"),
-            arguments("damagedPrimaryStays", 63, "all replicas rejoin the in-sync set"),
-            arguments("copyTakesPlace", 5, "all replicas rejoin the in-sync set"),
-            arguments("trustOldDisk", 83, "a disk that lost committed entries is detected"),
-            arguments("retryForce", 135, "in-sync members have every acknowledged write"),
-            arguments("leaseByWallClock", 15, "at most one coordinator is the leader"),
-            arguments("partIsWhole", 1, "a partial write is always reported"),
-            arguments("forceKeepsEpoch", 3, "one committing primary per epoch"),
-            arguments("forceUntold", 155, "no older epoch commits after a confirmed forced promotion"),
-            arguments("lostPartStays", 39, "all replicas rejoin the in-sync set"),
-            arguments("ownAckBeforeFsync", 1, "in-sync members have every acknowledged write"),
-            arguments("aloneNotPromoted", 21, "replicas are equal"),
-            arguments("noWitness", 41, "a member on an outdated disk is never the primary"),
-            arguments("noFloor", 38, "a member on an outdated disk is never the primary"));
+    static final List<Arguments> DETECTING_SEEDS =
+            List.of(
+                    arguments("ackBeforeFsync", 1, "in-sync members have every acknowledged write"),
+                    arguments(
+                            "dropBeforeMarkStale",
+                            1,
+                            "in-sync members have every acknowledged write"),
+                    arguments("unknownIsSuccess", 1, "no conflicting commits"),
+                    arguments("promoteStale", 1, "a corrupt replica is not promoted"),
+                    arguments("applyBeforeCommit", 1, "only committed entries are applied"),
+                    arguments("truncateByLsn", 1, "applied prefixes agree"),
+                    arguments("wipeKeepsId", 1, "all replicas rejoin the in-sync set"),
+                    arguments(
+                            "bindKeepsState", 23, "in-sync members have every acknowledged write"),
+                    arguments("resumeEpoch", 21, "a restarted sole member is promoted again"),
+                    arguments("noVersion", 43, "in-sync members have every acknowledged write"),
+                    arguments(
+                            "proposeBeforeCounting",
+                            7,
+                            "in-sync members have every acknowledged write"),
+                    arguments("commitLsnUnmatched", 1, "applied prefixes agree"),
+                    arguments("answerRetryFromLog", 1, "a retry returns the original result"),
+                    arguments("forgetWriteId", 336, "a retry returns the original result"),
+                    arguments("readBeforeInherited", 7, "a read sees every acknowledged write"),
+                    arguments("noEpochCheck", 8, "in-sync members have every acknowledged write"),
+                    arguments(
+                            "seenEpochVolatile",
+                            8,
+                            "in-sync members have every acknowledged write"),
+                    arguments(
+                            "levelByKnownCommit",
+                            4,
+                            "in-sync members have every acknowledged write"),
+                    arguments("truncatePrimaryEnd", 782, "applied prefixes agree"),
+                    arguments("lateTruncate", 412, "in-sync members have every acknowledged write"),
+                    arguments(
+                            "ackUnreconciled", 6, "in-sync members have every acknowledged write"),
+                    arguments("ackWithoutId", 111, "in-sync members have every acknowledged write"),
+                    arguments(
+                            "serveBeforeAdopting",
+                            14,
+                            "in-sync members have every acknowledged write"),
+                    arguments(
+                            "countMetadataSet",
+                            42,
+                            "in-sync members have every acknowledged write"),
+                    arguments("takeoverWithoutCount", 12, "at most one coordinator is the leader"),
+                    arguments("noMargin", 47, "at most one coordinator is the leader"),
+                    arguments("countFromReply", 3, "at most one coordinator is the leader"),
+                    arguments("noFence", 23, "no command of an earlier lease is accepted"),
+                    arguments("loseViewChange", 1, "all replicas rejoin the in-sync set"),
+                    arguments("slowToLook", 4, "a dead primary is replaced immediately"),
+                    arguments("breakerNeverOpens", 1, "an unresponsive primary is replaced"),
+                    arguments("neverGiveUp", 6, "all replicas rejoin the in-sync set"),
+                    arguments("retryUnderNewId", 1, "a write is applied at most once"),
+                    arguments("unknownMadeDefinite", 1, "a rejected write is never committed"),
+                    arguments(
+                            "installOldFiles",
+                            277,
+                            "in-sync members have every acknowledged write"),
+                    arguments("belowMinimum", 6, "a commit needs min_active_members"),
+                    arguments("waitForNobody", 1, "all replicas rejoin the in-sync set"),
+                    arguments("readUnconfirmed", 1, "a read sees every acknowledged write"),
+                    arguments("strongReadUnconfirmed", 107, "a read sees every acknowledged write"),
+                    arguments(
+                            "unconfirmedTooSoon",
+                            1,
+                            "no unconfirmed read while a failover is possible"),
+                    arguments("unconfirmedUntold", 3, "a read sees every acknowledged write"),
+                    arguments("cutInDoubtTail", 1, "in-sync members have every acknowledged write"),
+                    arguments("timeoutIsRefusal", 126, "a rejected write is never committed"),
+                    arguments("deposedLeadsOn", 1, "all replicas rejoin the in-sync set"),
+                    arguments("sumAtAnotherLsn", 1, "only corrupt data is marked for rebuild"),
+                    arguments("neverCompared", 22, "divergence is detected in time"),
+                    arguments("primaryIsRight", 7, "only corrupt data is marked for rebuild"),
+                    arguments(
+                            "damagedStaysActive",
+                            6,
+                            "in-sync members have every acknowledged write"),
+                    arguments("damageUntold", 6, "all replicas rejoin the in-sync set"),
+                    arguments(
+                            "countedInBeforeRefilled",
+                            6,
+                            "a corrupt replica does not join the in-sync set"),
+                    arguments("installDamagedFiles", 42, "a corrupt snapshot is never installed"),
+                    arguments("promoteDamaged", 1, "a corrupt replica is not promoted"),
+                    arguments("damagedPrimaryStays", 63, "all replicas rejoin the in-sync set"),
+                    arguments("copyTakesPlace", 5, "all replicas rejoin the in-sync set"),
+                    arguments("trustOldDisk", 83, "a disk that lost committed entries is detected"),
+                    arguments("retryForce", 135, "in-sync members have every acknowledged write"),
+                    arguments("leaseByWallClock", 15, "at most one coordinator is the leader"),
+                    arguments("partIsWhole", 1, "a partial write is always reported"),
+                    arguments("forceKeepsEpoch", 3, "one committing primary per epoch"),
+                    arguments(
+                            "forceUntold",
+                            155,
+                            "no older epoch commits after a confirmed forced promotion"),
+                    arguments("lostPartStays", 39, "all replicas rejoin the in-sync set"),
+                    arguments(
+                            "ownAckBeforeFsync",
+                            1,
+                            "in-sync members have every acknowledged write"),
+                    arguments("aloneNotPromoted", 21, "replicas are equal"),
+                    arguments("noWitness", 41, "a member on an outdated disk is never the primary"),
+                    arguments("noFloor", 38, "a member on an outdated disk is never the primary"));
 
     @Test
     void everyPlantedBugHasASeed() {
-        assertThat(DETECTING_SEEDS.stream().map(row -> row.get()[0])).containsExactlyElementsOf(PlantedBugs.ALL.keySet());
+        assertThat(DETECTING_SEEDS.stream().map(row -> row.get()[0]))
+                .containsExactlyElementsOf(PlantedBugs.ALL.keySet());
     }
 
     @ParameterizedTest(name = "{0} by seed {1}: {2}")
     @FieldSource("DETECTING_SEEDS")
     void isFound(String bug, int seed, String invariant) {
         Supplier<PlantedBug> planted = Objects.requireNonNull(PlantedBugs.ALL.get(bug));
-        assertThatThrownBy(() -> Simulation.run(seed, planted.get(), false)).isInstanceOf(Violation.class).hasMessageStartingWith(invariant + ": ");
+        assertThatThrownBy(() -> Simulation.run(seed, planted.get(), false))
+                .isInstanceOf(Violation.class)
+                .hasMessageStartingWith(invariant + ": ");
     }
 }

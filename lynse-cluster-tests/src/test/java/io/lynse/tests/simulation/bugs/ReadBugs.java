@@ -3,6 +3,7 @@ package io.lynse.tests.simulation.bugs;
 import io.lynse.shard.replication.Event;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.SimNode;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -15,8 +16,17 @@ final class ReadBugs {
     static final class ReadBeforeInherited extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.Read(long request, var fence, var consistency, long deadline) && node.leading() != null && consistency == Event.Consistency.DEFAULT
-                    ? List.of(new Event.Read(request, fence, Event.Consistency.UNCONFIRMED, deadline))
+            return event
+                                    instanceof
+                                    Event.Read(
+                                            long request,
+                                            var fence,
+                                            var consistency,
+                                            long deadline)
+                            && node.leading() != null
+                            && consistency == Event.Consistency.DEFAULT
+                    ? List.of(
+                            new Event.Read(request, fence, Event.Consistency.UNCONFIRMED, deadline))
                     : List.of(event);
         }
     }
@@ -25,7 +35,14 @@ final class ReadBugs {
     static final class StrongReadUnconfirmed extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.Read(long request, var fence, var consistency, long deadline) && consistency == Event.Consistency.STRONG
+            return event
+                                    instanceof
+                                    Event.Read(
+                                            long request,
+                                            var fence,
+                                            var consistency,
+                                            long deadline)
+                            && consistency == Event.Consistency.STRONG
                     ? List.of(new Event.Read(request, fence, Event.Consistency.DEFAULT, deadline))
                     : List.of(event);
         }
@@ -51,8 +68,16 @@ final class ReadBugs {
     static final class ReadUnconfirmed extends PlantedBug {
         @Override
         public List<Event> events(SimNode node, Event event) {
-            return event instanceof Event.Read(long request, var fence, Event.Consistency _, long deadline) && node.leading() == null
-                    ? List.of(new Event.Read(request, fence, Event.Consistency.UNCONFIRMED, deadline))
+            return event
+                                    instanceof
+                                    Event.Read(
+                                            long request,
+                                            var fence,
+                                            Event.Consistency _,
+                                            long deadline)
+                            && node.leading() == null
+                    ? List.of(
+                            new Event.Read(request, fence, Event.Consistency.UNCONFIRMED, deadline))
                     : List.of(event);
         }
     }

@@ -6,17 +6,26 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.cluster.ShardGroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** A shard group as coordinators see it: a single store of collections that is sometimes unavailable. Replication within a group is covered by {@link Simulation}. */
+/**
+ * A shard group as coordinators see it: a single store of collections that is sometimes
+ * unavailable. Replication within a group is covered by {@link Simulation}.
+ */
 final class CatalogGroup {
 
     /** The result of an insert. */
-    enum Insert { DONE, ID_TAKEN, NO_COLLECTION }
+    enum Insert {
+        DONE,
+        ID_TAKEN,
+        NO_COLLECTION
+    }
 
     private record Collection(CollectionInfo info, TreeMap<Long, Long> rows) {}
 
@@ -24,7 +33,8 @@ final class CatalogGroup {
     final String address;
     private final Map<CollectionId, Collection> collections = new HashMap<>();
     private final TreeSet<String> databases = new TreeSet<>();
-    private final Map<Long, Insert> results = new HashMap<>(); // by value, which serves as the write id
+    // By value, which serves as the write id.
+    private final Map<Long, Insert> results = new HashMap<>();
     private long epoch = 1;
     private boolean up = true;
 
@@ -50,7 +60,9 @@ final class CatalogGroup {
         switch (change) {
             case CatalogRepair.CreateDatabase(String database) -> databases.add(database);
             case CatalogRepair.DropDatabase(String database, _) -> databases.remove(database);
-            case CatalogRepair.Create(CollectionImage declared) -> collections.putIfAbsent(declared.id(), new Collection(declared.info(), new TreeMap<>()));
+            case CatalogRepair.Create(CollectionImage declared) ->
+                    collections.putIfAbsent(
+                            declared.id(), new Collection(declared.info(), new TreeMap<>()));
             case CatalogRepair.Drop(CollectionId dropped) -> collections.remove(dropped);
             case CatalogRepair.SetIndex _, CatalogRepair.SetDescription _ -> {}
         }
@@ -65,8 +77,10 @@ final class CatalogGroup {
         Insert cached = results.get(value);
         if (cached != null) return cached;
         Collection collection = collections.get(collectionId);
-        if (collection == null) return Insert.NO_COLLECTION; // rejected before it is appended, so no result is cached
-        Insert result = collection.rows.putIfAbsent(row, value) == null ? Insert.DONE : Insert.ID_TAKEN;
+        // Rejected before it is appended, so no result is cached.
+        if (collection == null) return Insert.NO_COLLECTION;
+        Insert result =
+                collection.rows.putIfAbsent(row, value) == null ? Insert.DONE : Insert.ID_TAKEN;
         results.put(value, result);
         return result;
     }
@@ -83,6 +97,9 @@ final class CatalogGroup {
     }
 
     GroupCatalog catalog() {
-        return new GroupCatalog(databases.stream().toList(), collections.values().stream().map(Collection::info).toList(), Map.of());
+        return new GroupCatalog(
+                databases.stream().toList(),
+                collections.values().stream().map(Collection::info).toList(),
+                Map.of());
     }
 }

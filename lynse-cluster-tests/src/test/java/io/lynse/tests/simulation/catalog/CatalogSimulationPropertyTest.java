@@ -11,16 +11,22 @@ import io.lynse.metadata.Decision;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.model.CollectionId;
 import io.lynse.tests.simulation.Violation;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.LongStream;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Drops and re-creates collections while groups are down, and generates ids. Checks that no dropped row reappears, no row is lost, and no id is allocated twice. {@code -Dlynse.seeds=N} runs N consecutive seeds starting at {@code -Dlynse.seed=S}. */
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+/**
+ * Drops and re-creates collections while groups are down, and generates ids. Checks that no dropped
+ * row reappears, no row is lost, and no id is allocated twice. {@code -Dlynse.seeds=N} runs N
+ * consecutive seeds starting at {@code -Dlynse.seed=S}.
+ */
 class CatalogSimulationPropertyTest {
 
     private static final long FIRST_SEED = Long.getLong("lynse.seed", 1);
@@ -29,25 +35,54 @@ class CatalogSimulationPropertyTest {
 
     @Test
     void noInvariantIsViolated() {
-        List<CatalogSimulation> runs = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).parallel().mapToObj(CatalogSimulationPropertyTest::runSeed).toList();
-        System.out.printf("catalogs: per seed %.0f operations, %.0f ids, %.0f faults, %.0f messages%n",
+        List<CatalogSimulation> runs =
+                LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                        .parallel()
+                        .mapToObj(CatalogSimulationPropertyTest::runSeed)
+                        .toList();
+        System.out.printf(
+                "catalogs: per seed %.0f operations, %.0f ids, %.0f faults, %.0f messages%n",
                 runs.stream().mapToLong(run -> run.world.counts.operations).average().orElse(0),
                 runs.stream().mapToLong(run -> run.oracle.allocatedIdCount).average().orElse(0),
                 runs.stream().mapToLong(run -> run.world.counts.faults).average().orElse(0),
                 runs.stream().mapToLong(run -> run.world.counts.messages).average().orElse(0));
-        if (SEEDS >= 100) assertThat(runs.stream().mapToLong(run -> run.oracle.allocatedIdCount).average().orElse(0)).isGreaterThan(20);
+        if (SEEDS >= 100) {
+            assertThat(
+                            runs.stream()
+                                    .mapToLong(run -> run.oracle.allocatedIdCount)
+                                    .average()
+                                    .orElse(0))
+                    .isGreaterThan(20);
+        }
     }
 
-    static final List<Arguments> PLANTED = List.of(
-            arguments("a coordinator assumes which ids a lost allocation granted", (Supplier<CatalogSimulation.Bug>) ExpectsItsBlock::new, "an id is allocated only once"),
-            arguments("a re-created collection gets its old id", (Supplier<CatalogSimulation.Bug>) ReuseCollectionId::new, "no row of a dropped collection reappears"),
-            arguments("reconciliation uses the coordinator's unconfirmed image", (Supplier<CatalogSimulation.Bug>) LocalImage::new, "groups hold only collections that the metadata allocated"),
-            arguments("a group is reconciled only once per epoch", (Supplier<CatalogSimulation.Bug>) OnceAnEpoch::new, "every group has exactly the declared collections"));
+    static final List<Arguments> PLANTED =
+            List.of(
+                    arguments(
+                            "a coordinator assumes which ids a lost allocation granted",
+                            (Supplier<CatalogSimulation.Bug>) ExpectsItsBlock::new,
+                            "an id is allocated only once"),
+                    arguments(
+                            "a re-created collection gets its old id",
+                            (Supplier<CatalogSimulation.Bug>) ReuseCollectionId::new,
+                            "no row of a dropped collection reappears"),
+                    arguments(
+                            "reconciliation uses the coordinator's unconfirmed image",
+                            (Supplier<CatalogSimulation.Bug>) LocalImage::new,
+                            "groups hold only collections that the metadata allocated"),
+                    arguments(
+                            "a group is reconciled only once per epoch",
+                            (Supplier<CatalogSimulation.Bug>) OnceAnEpoch::new,
+                            "every group has exactly the declared collections"));
 
     @ParameterizedTest(name = "{0}: {2}")
     @FieldSource("PLANTED")
-    void detectsPlantedBug(String description, Supplier<CatalogSimulation.Bug> bug, String invariant) {
-        assertThatThrownBy(() -> LongStream.rangeClosed(1, DETECTION_SEEDS_MAX).forEach(seed -> CatalogSimulation.run(seed, bug.get())))
+    void detectsPlantedBug(
+            String description, Supplier<CatalogSimulation.Bug> bug, String invariant) {
+        assertThatThrownBy(
+                        () ->
+                                LongStream.rangeClosed(1, DETECTION_SEEDS_MAX)
+                                        .forEach(seed -> CatalogSimulation.run(seed, bug.get())))
                 .isInstanceOf(Violation.class)
                 .hasMessageStartingWith(invariant + ": ");
     }
@@ -74,7 +109,13 @@ class CatalogSimulationPropertyTest {
             if (!(decision instanceof Decision.Accepted(var records))) return decision;
             var changed = new ArrayList<MetadataRecord>();
             for (MetadataRecord record : records) {
-                changed.add(record instanceof MetadataRecord.CollectionDeclared(CollectionImage declared) ? new MetadataRecord.CollectionDeclared(sameId(declared, 1_000 * image.metaEpoch())) : record);
+                changed.add(
+                        record
+                                        instanceof
+                                        MetadataRecord.CollectionDeclared(CollectionImage declared)
+                                ? new MetadataRecord.CollectionDeclared(
+                                        sameId(declared, 1_000 * image.metaEpoch()))
+                                : record);
             }
             return new Decision.Accepted(changed);
         }
@@ -82,8 +123,15 @@ class CatalogSimulationPropertyTest {
         /** Reuses only the collection id. Row ids keep increasing. */
         private static CollectionImage sameId(CollectionImage declared, long nextId) {
             return new CollectionImage(
-                    new CollectionId(declared.name().collection().charAt(0)), declared.name(), declared.dimension(), declared.elementType(), declared.description(),
-                    declared.indexMode(), declared.indexParameters(), declared.table(), nextId);
+                    new CollectionId(declared.name().collection().charAt(0)),
+                    declared.name(),
+                    declared.dimension(),
+                    declared.elementType(),
+                    declared.description(),
+                    declared.indexMode(),
+                    declared.indexParameters(),
+                    declared.table(),
+                    nextId);
         }
     }
 

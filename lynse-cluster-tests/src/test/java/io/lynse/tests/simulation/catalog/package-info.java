@@ -1,4 +1,7 @@
-/** Simulates coordinators that create, drop and re-create collections while shard groups are unavailable. */
+/**
+ * Simulates coordinators that create, drop and re-create collections while shard groups are
+ * unavailable.
+ */
 @NullMarked
 package io.lynse.tests.simulation.catalog;
 

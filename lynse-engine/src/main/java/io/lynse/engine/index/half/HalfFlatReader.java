@@ -1,8 +1,5 @@
 package io.lynse.engine.index.half;
 
-import java.io.IOException;
-import java.util.Map;
-import java.util.stream.StreamSupport;
 import org.apache.lucene.codecs.hnsw.FlatVectorsFormat;
 import org.apache.lucene.codecs.hnsw.FlatVectorsReader;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
@@ -13,6 +10,10 @@ import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.util.hnsw.RandomVectorScorer;
 
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.StreamSupport;
+
 /** Reads stored byte vectors as float16 vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatReader extends FlatVectorsReader {
 
@@ -20,18 +21,28 @@ final class HalfFlatReader extends FlatVectorsReader {
     private final FlatVectorsScorer scorer;
     private final FieldInfos fields;
 
-    private HalfFlatReader(FlatVectorsReader byteReader, FlatVectorsScorer scorer, FieldInfos fields) {
+    private HalfFlatReader(
+            FlatVectorsReader byteReader, FlatVectorsScorer scorer, FieldInfos fields) {
         this.byteReader = byteReader;
         this.scorer = scorer;
         this.fields = fields;
     }
 
-    static HalfFlatReader open(FlatVectorsFormat format, SegmentReadState state, FlatVectorsScorer scorer) throws IOException {
-        FieldInfo[] fields = StreamSupport.stream(state.fieldInfos.spliterator(), false)
-                .filter(FieldInfo::hasVectorValues)
-                .map(HalfFlatFormat::asBytes)
-                .toArray(FieldInfo[]::new);
-        var asBytes = new SegmentReadState(state.directory, state.segmentInfo, new FieldInfos(fields), state.context, state.segmentSuffix);
+    static HalfFlatReader open(
+            FlatVectorsFormat format, SegmentReadState state, FlatVectorsScorer scorer)
+            throws IOException {
+        FieldInfo[] fields =
+                StreamSupport.stream(state.fieldInfos.spliterator(), false)
+                        .filter(FieldInfo::hasVectorValues)
+                        .map(HalfFlatFormat::asBytes)
+                        .toArray(FieldInfo[]::new);
+        var asBytes =
+                new SegmentReadState(
+                        state.directory,
+                        state.segmentInfo,
+                        new FieldInfos(fields),
+                        state.context,
+                        state.segmentSuffix);
         return new HalfFlatReader(format.fieldsReader(asBytes), scorer, state.fieldInfos);
     }
 
@@ -41,8 +52,12 @@ final class HalfFlatReader extends FlatVectorsReader {
     }
 
     @Override
-    public RandomVectorScorer getRandomVectorScorer(String field, float[] target) throws IOException {
-        return scorer.getRandomVectorScorer(fields.fieldInfo(field).getVectorSimilarityFunction(), getFloatVectorValues(field), target);
+    public RandomVectorScorer getRandomVectorScorer(String field, float[] target)
+            throws IOException {
+        return scorer.getRandomVectorScorer(
+                fields.fieldInfo(field).getVectorSimilarityFunction(),
+                getFloatVectorValues(field),
+                target);
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.lynse.engine.index.half;
 
 import io.lynse.engine.index.StoredElements;
 import io.lynse.model.ElementType;
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.util.List;
+
 import org.apache.lucene.codecs.hnsw.FlatFieldVectorsWriter;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
 import org.apache.lucene.codecs.hnsw.FlatVectorsWriter;
@@ -12,6 +10,10 @@ import org.apache.lucene.index.DocsWithFieldSet;
 import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.MergeState;
 import org.apache.lucene.index.Sorter;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
 
 /** Converts vectors to float16 and writes them as byte vectors. See {@link HalfFlatFormat}. */
 final class HalfFlatWriter extends FlatVectorsWriter {
@@ -26,7 +28,9 @@ final class HalfFlatWriter extends FlatVectorsWriter {
     @Override
     @SuppressWarnings("unchecked") // A byte vector field has byte[] values.
     public FlatFieldVectorsWriter<?> addField(FieldInfo field) throws IOException {
-        return new FieldWriter((FlatFieldVectorsWriter<byte[]>) byteWriter.addField(HalfFlatFormat.asBytes(field)), field.getVectorDimension());
+        return new FieldWriter(
+                (FlatFieldVectorsWriter<byte[]>) byteWriter.addField(HalfFlatFormat.asBytes(field)),
+                field.getVectorDimension());
     }
 
     @Override
@@ -82,7 +86,8 @@ final class HalfFlatWriter extends FlatVectorsWriter {
 
         private float[] toFloats(byte[] halves) {
             var vector = new float[dimension];
-            StoredElements.read(ElementType.FLOAT16, MemorySegment.ofArray(halves), 0, vector, dimension);
+            StoredElements.read(
+                    ElementType.FLOAT16, MemorySegment.ofArray(halves), 0, vector, dimension);
             return vector;
         }
 

@@ -2,15 +2,20 @@ package io.lynse.engine.index.half;
 
 import io.lynse.engine.index.MappedVectors;
 import io.lynse.engine.index.StoredElements;
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
+
 import org.apache.lucene.codecs.lucene95.HasIndexSlice;
 import org.apache.lucene.index.ByteVectorValues;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
-/** Float16 vectors that are converted to float32 on access. Like Lucene's implementations, this class is not thread-safe. Use {@link #copy} for another thread. */
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Float16 vectors that are converted to float32 on access. Like Lucene's implementations, this
+ * class is not thread-safe. Use {@link #copy} for another thread.
+ */
 final class HalfVectorValues extends FloatVectorValues implements MappedVectors.Float16Storage {
 
     private final ByteVectorValues bytes;
@@ -33,8 +38,17 @@ final class HalfVectorValues extends FloatVectorValues implements MappedVectors.
     /** Returns a shared array that is valid until the next call. */
     @Override
     public float[] vectorValue(int ordinal) throws IOException {
-        if (memory != null) StoredElements.readHalves(memory, (long) ordinal * getVectorByteLength(), halves, vector, vector.length);
-        else StoredElements.readHalves(MemorySegment.ofArray(bytes.vectorValue(ordinal)), 0, halves, vector, vector.length);
+        if (memory != null) {
+            StoredElements.readHalves(
+                    memory, (long) ordinal * getVectorByteLength(), halves, vector, vector.length);
+        } else {
+            StoredElements.readHalves(
+                    MemorySegment.ofArray(bytes.vectorValue(ordinal)),
+                    0,
+                    halves,
+                    vector,
+                    vector.length);
+        }
         return vector;
     }
 

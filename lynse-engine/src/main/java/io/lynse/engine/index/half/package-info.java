@@ -1,4 +1,7 @@
-/** Float16 vector storage in Lucene segments. Components take two bytes on disk and are read as float32. */
+/**
+ * Float16 vector storage in Lucene segments. Components take two bytes on disk and are read as
+ * float32.
+ */
 @NullMarked
 package io.lynse.engine.index.half;
 

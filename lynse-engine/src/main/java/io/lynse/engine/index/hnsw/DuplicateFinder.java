@@ -1,15 +1,18 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.concurrent.ThreadLocalRandom;
+
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.IORunnable;
 
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+
 /**
- * Groups the rows of a segment whose vectors a metric cannot distinguish: equal vectors, and under cosine also vectors
- * of the same direction. Reads each vector once or twice and needs 12 bytes of heap per row.
+ * Groups the rows of a segment whose vectors a metric cannot distinguish: equal vectors, and under
+ * cosine also vectors of the same direction. Reads each vector once or twice and needs 12 bytes of
+ * heap per row.
  */
 final class DuplicateFinder {
 
@@ -17,8 +20,8 @@ final class DuplicateFinder {
     static final int ZERO = -1;
 
     /**
-     * Under cosine, components are compared in steps of this fraction of the largest component, because scaling a
-     * vector rounds its components.
+     * Under cosine, components are compared in steps of this fraction of the largest component,
+     * because scaling a vector rounds its components.
      */
     private static final double DIRECTION_STEP = 0x1p-14;
 
@@ -33,11 +36,13 @@ final class DuplicateFinder {
     }
 
     /**
-     * Returns for each row the first row of its group, or {@link #ZERO}. A row without duplicates represents itself.
+     * Returns for each row the first row of its group, or {@link #ZERO}. A row without duplicates
+     * represents itself.
      *
      * @param checkAborted throws if the merge was aborted
      */
-    static int[] representatives(FloatVectorValues vectors, Metric metric, IORunnable checkAborted) throws IOException {
+    static int[] representatives(FloatVectorValues vectors, Metric metric, IORunnable checkAborted)
+            throws IOException {
         return new DuplicateFinder(vectors, metric).find(checkAborted);
     }
 
@@ -47,7 +52,8 @@ final class DuplicateFinder {
     }
 
     private int[] find(IORunnable checkAborted) throws IOException {
-        // A random seed keeps clients from choosing colliding vectors. The result does not depend on the seed.
+        // A random seed keeps clients from choosing colliding vectors. The result does not depend
+        // on the seed.
         long seed = ThreadLocalRandom.current().nextLong();
         var key = new int[vectors.dimension()];
         var otherKey = new int[vectors.dimension()];
@@ -58,13 +64,17 @@ final class DuplicateFinder {
             checkAborted.run();
             readKey(row, key);
             representatives[row] = isZero(key) ? ZERO : row;
-            if (representatives[row] == row) rowsByHash[count++] = (long) hash(key, seed) << Integer.SIZE | row;
+            if (representatives[row] == row) {
+                rowsByHash[count++] = (long) hash(key, seed) << Integer.SIZE | row;
+            }
         }
         Arrays.sort(rowsByHash, 0, count);
         for (int i = 0; i < count; i++) {
             int first = (int) rowsByHash[i];
             if (representatives[first] != first) continue;
-            for (int j = i + 1; j < count && rowsByHash[j] >> Integer.SIZE == rowsByHash[i] >> Integer.SIZE; j++) {
+            for (int j = i + 1;
+                    j < count && rowsByHash[j] >> Integer.SIZE == rowsByHash[i] >> Integer.SIZE;
+                    j++) {
                 checkAborted.run();
                 if (j == i + 1) readKey(first, key);
                 int other = (int) rowsByHash[j];
@@ -80,7 +90,8 @@ final class DuplicateFinder {
     private void readKey(int row, int[] key) throws IOException {
         float[] vector = vectors.vectorValue(row);
         if (metric != Metric.COSINE) {
-            for (int i = 0; i < key.length; i++) key[i] = Float.floatToRawIntBits(vector[i] + 0f); // -0.0 becomes 0.0
+            // -0.0 becomes 0.0.
+            for (int i = 0; i < key.length; i++) key[i] = Float.floatToRawIntBits(vector[i] + 0f);
             return;
         }
         float largest = 0;

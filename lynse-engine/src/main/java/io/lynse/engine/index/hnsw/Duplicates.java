@@ -1,27 +1,32 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.hnsw.HnswGraph;
 
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
 /**
- * The rows of a segment that its graph does not link to, by the row that represents them. Immutable.
+ * The rows of a segment that its graph does not link to, by the row that represents them.
+ * Immutable.
  *
- * <p>HNSW links a node to a candidate only if no chosen neighbor is at least as close to that candidate. Identical
- * vectors therefore link only to each other, and they fill the beam of every search that passes them. Even a single
- * zero vector does harm: under L2 it lies between all clusters and replaces the links between them. So a graph links
- * one <em>representative</em> of each group of duplicates ({@link DuplicateFinder}), and no zero vector.
+ * <p>HNSW links a node to a candidate only if no chosen neighbor is at least as close to that
+ * candidate. Identical vectors therefore link only to each other, and they fill the beam of every
+ * search that passes them. Even a single zero vector does harm: under L2 it lies between all
+ * clusters and replaces the links between them. So a graph links one <em>representative</em> of
+ * each group of duplicates ({@link DuplicateFinder}), and no zero vector.
  *
  * <p>An unlinked row is stored on level 0 with a link to itself, which HNSW never creates:
+ *
  * <ul>
  *   <li>A duplicate has the neighbors {itself, its representative}.
- *   <li>The first zero vector has the neighbors {itself}. It represents the other zero vectors, and it is a candidate
- *       of every search.
+ *   <li>The first zero vector has the neighbors {itself}. It represents the other zero vectors, and
+ *       it is a candidate of every search.
  * </ul>
+ *
  * A graph without such links has no unlinked rows.
  */
 final class Duplicates {
@@ -29,7 +34,10 @@ final class Duplicates {
     private final FixedBitSet unlinked;
     private final int[] unlinkedRepresentatives;
 
-    /** Sorted pairs, with the representative in the upper 32 bits and the duplicate in the lower 32 bits. */
+    /**
+     * Sorted pairs, with the representative in the upper 32 bits and the duplicate in the lower 32
+     * bits.
+     */
     private final long[] pairs;
 
     private Duplicates(FixedBitSet unlinked, int[] unlinkedRepresentatives, long[] pairs) {
@@ -50,8 +58,11 @@ final class Duplicates {
             int second = graph.nextNeighbor();
             if (first != row && second != row) continue;
             unlinked.set(row);
-            if (second == DocIdSetIterator.NO_MORE_DOCS) representatives.add(row);
-            else pairs.add(pair(first == row ? second : first, row));
+            if (second == DocIdSetIterator.NO_MORE_DOCS) {
+                representatives.add(row);
+            } else {
+                pairs.add(pair(first == row ? second : first, row));
+            }
         }
         long[] sorted = pairs.build().toArray();
         Arrays.sort(sorted);
@@ -78,7 +89,8 @@ final class Duplicates {
 
     /** Returns the other rows of a representative's group in ascending order. */
     IntStream of(int representative) {
-        return Arrays.stream(pairs, indexOf(representative), indexOf(representative + 1)).mapToInt(pair -> (int) pair);
+        return Arrays.stream(pairs, indexOf(representative), indexOf(representative + 1))
+                .mapToInt(pair -> (int) pair);
     }
 
     private int indexOf(int representative) {

@@ -13,9 +13,13 @@ public final class GraphBuildCounter {
      * @param linked the number of those rows that are already linked
      * @param spent the total duration of all finished builds, whatever their outcome
      */
-    public record Counts(long started, long completed, long failed, int rows, int linked, Duration spent) {
+    public record Counts(
+            long started, long completed, long failed, int rows, int linked, Duration spent) {
 
-        /** Returns the completed fraction of the running build, from 0 to 1, or 0 if none is running. */
+        /**
+         * Returns the completed fraction of the running build, from 0 to 1, or 0 if none is
+         * running.
+         */
         public double progress() {
             return rows == 0 ? 0 : (double) linked / rows;
         }
@@ -25,7 +29,10 @@ public final class GraphBuildCounter {
     static final class Progress {
         private volatile int linked;
 
-        /** Records that a node is being scored. Nodes are linked in ascending order, so lower ordinals do not indicate progress. */
+        /**
+         * Records that a node is being scored. Nodes are linked in ascending order, so lower
+         * ordinals do not indicate progress.
+         */
         void advanceTo(int ordinal) {
             if (ordinal >= linked) linked = ordinal + 1;
         }
@@ -39,7 +46,13 @@ public final class GraphBuildCounter {
     private Progress running = new Progress();
 
     public synchronized Counts counts() {
-        return new Counts(started, completed, failed, rows, rows == 0 ? 0 : Math.min(running.linked, rows), Duration.ofNanos(nanos));
+        return new Counts(
+                started,
+                completed,
+                failed,
+                rows,
+                rows == 0 ? 0 : Math.min(running.linked, rows),
+                Duration.ofNanos(nanos));
     }
 
     synchronized void begin(int rows, Progress progress) {

@@ -1,15 +1,22 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.util.IORunnable;
 
-/** Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so only one build runs at a time, and a build that would not fit is rejected. Thread-safe. */
+import java.io.IOException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Admission control and statistics for the graph builds of a node. Graphs are built on the heap, so
+ * only one build runs at a time, and a build that would not fit is rejected. Thread-safe.
+ */
 public final class GraphBuilds {
 
-    /** A graph build may use half of the heap. Requests use up to a quarter (see docs/reference/limits.md). */
+    /**
+     * A graph build may use half of the heap. Requests use up to a quarter (see
+     * docs/reference/limits.md).
+     */
     private static final int HEAP_DIVISOR = 2;
 
     private static final long CANCEL_CHECK_MILLIS = 50;
@@ -19,7 +26,9 @@ public final class GraphBuilds {
 
     private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
 
-    /** @param heapMax the heap in bytes that one graph build may use */
+    /**
+     * @param heapMax the heap in bytes that one graph build may use
+     */
     public GraphBuilds(long heapMax) {
         this.heapMax = heapMax;
     }
@@ -45,9 +54,20 @@ public final class GraphBuilds {
      * @param collectionCounter the collection's counter, which is updated in addition to the node's
      * @param checkAborted throws if the build has been cancelled
      */
-    void build(GraphBuildCounter collectionCounter, GraphSpec spec, int rows, GraphBuildCounter.Progress progress, IORunnable checkAborted, IORunnable build) throws IOException {
-        // The merge is larger than planned. Abort it instead of failing it, because a failed merge closes the IndexWriter.
-        if (GraphHeapEstimate.bytes(rows, spec.m()) > heapMax) throw new MergePolicy.MergeAbortedException("a graph of " + rows + " rows would not fit in the heap");
+    void build(
+            GraphBuildCounter collectionCounter,
+            GraphSpec spec,
+            int rows,
+            GraphBuildCounter.Progress progress,
+            IORunnable checkAborted,
+            IORunnable build)
+            throws IOException {
+        // The merge is larger than planned. Abort it instead of failing it, because a failed merge
+        // closes the IndexWriter.
+        if (GraphHeapEstimate.bytes(rows, spec.m()) > heapMax) {
+            throw new MergePolicy.MergeAbortedException(
+                    "a graph of " + rows + " rows would not fit in the heap");
+        }
         acquirePermit(checkAborted);
         long startNanos = System.nanoTime();
         nodeCounter.begin(rows, progress);
@@ -77,7 +97,8 @@ public final class GraphBuilds {
             } while (!buildPermit.tryAcquire(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new MergePolicy.MergeAbortedException("interrupted while waiting for another graph build");
+            throw new MergePolicy.MergeAbortedException(
+                    "interrupted while waiting for another graph build");
         }
     }
 }

@@ -1,10 +1,5 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.IntStream;
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsReader;
 import org.apache.lucene.index.FieldInfo;
@@ -15,9 +10,17 @@ import org.apache.lucene.util.hnsw.NeighborArray;
 import org.apache.lucene.util.hnsw.OnHeapHnswGraph;
 import org.apache.lucene.util.packed.DirectMonotonicWriter;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
- * Writes a graph in version 1 of Lucene's {@code Lucene99HnswVectorsFormat}, which {@link Lucene99HnswVectorsReader}
- * reads. Lucene's own writer cannot be used, because it links every row (see {@link Duplicates}).
+ * Writes a graph in version 1 of Lucene's {@code Lucene99HnswVectorsFormat}, which {@link
+ * Lucene99HnswVectorsReader} reads. Lucene's own writer cannot be used, because it links every row
+ * (see {@link Duplicates}).
+ *
  * <pre>
  * .vex  index header
  *       per level and node, ascending: vint count, group-varint deltas of the sorted neighbors
@@ -45,28 +48,40 @@ final class GraphFiles {
     private final int firstZero;
     private final List<int[]> levels = new ArrayList<>();
 
-    /** @param representatives see {@link DuplicateFinder#representatives}; the graph has exactly these nodes */
+    /**
+     * @param representatives see {@link DuplicateFinder#representatives}; the graph has exactly
+     *     these nodes
+     */
     GraphFiles(OnHeapHnswGraph graph, int[] representatives) {
         this.graph = graph;
         this.representatives = representatives;
-        firstZero = rows().filter(row -> representatives[row] == DuplicateFinder.ZERO).findFirst().orElse(-1);
+        firstZero =
+                rows().filter(row -> representatives[row] == DuplicateFinder.ZERO)
+                        .findFirst()
+                        .orElse(-1);
         levels.add(rows().toArray());
         if (graph.size() == 0) return;
         for (int level = 1; level < graph.numLevels(); level++) levels.add(nodesOn(level));
-        // The reader enters a graph of one level at row 0, which may be unlinked. A second level names the entry node.
+        // The reader enters a graph of one level at row 0, which may be unlinked. A second level
+        // names the entry node.
         if (levels.size() == 1) levels.add(new int[] {graph.entryNode()});
     }
 
     @SuppressWarnings("EnumOrdinal") // The file format stores the ordinal.
     void write(SegmentWriteState state, FieldInfo field) throws IOException {
-        try (IndexOutput meta = create(state, "vem"); IndexOutput index = create(state, "vex")) {
-            CodecUtil.writeIndexHeader(meta, META_CODEC, VERSION, state.segmentInfo.getId(), state.segmentSuffix);
-            CodecUtil.writeIndexHeader(index, INDEX_CODEC, VERSION, state.segmentInfo.getId(), state.segmentSuffix);
+        try (IndexOutput meta = create(state, "vem");
+                IndexOutput index = create(state, "vex")) {
+            CodecUtil.writeIndexHeader(
+                    meta, META_CODEC, VERSION, state.segmentInfo.getId(), state.segmentSuffix);
+            CodecUtil.writeIndexHeader(
+                    index, INDEX_CODEC, VERSION, state.segmentInfo.getId(), state.segmentSuffix);
             long start = index.getFilePointer();
             int[] listBytes = writeNeighbors(index);
             meta.writeInt(field.number);
             meta.writeInt(field.getVectorEncoding().ordinal());
-            meta.writeInt(Lucene99HnswVectorsReader.SIMILARITY_FUNCTIONS.indexOf(field.getVectorSimilarityFunction()));
+            meta.writeInt(
+                    Lucene99HnswVectorsReader.SIMILARITY_FUNCTIONS.indexOf(
+                            field.getVectorSimilarityFunction()));
             meta.writeVLong(start);
             meta.writeVLong(index.getFilePointer() - start);
             meta.writeVInt(field.getVectorDimension());
@@ -100,11 +115,14 @@ final class GraphFiles {
         return listBytes;
     }
 
-    private static void writeOffsets(IndexOutput meta, IndexOutput index, int[] listBytes) throws IOException {
+    private static void writeOffsets(IndexOutput meta, IndexOutput index, int[] listBytes)
+            throws IOException {
         long start = index.getFilePointer();
         meta.writeLong(start);
         meta.writeVInt(OFFSET_BLOCK_SHIFT);
-        var offsets = DirectMonotonicWriter.getInstance(meta, index, listBytes.length, OFFSET_BLOCK_SHIFT);
+        var offsets =
+                DirectMonotonicWriter.getInstance(
+                        meta, index, listBytes.length, OFFSET_BLOCK_SHIFT);
         long offset = 0;
         for (int bytes : listBytes) {
             offsets.add(offset);
@@ -118,7 +136,9 @@ final class GraphFiles {
     private int[] neighbors(int level, int node) {
         int representative = representatives[node];
         if (representative != node) {
-            return new int[] {representative == DuplicateFinder.ZERO ? firstZero : representative, node};
+            return new int[] {
+                representative == DuplicateFinder.ZERO ? firstZero : representative, node
+            };
         }
         if (level >= graph.numLevels()) return new int[0];
         NeighborArray neighbors = graph.getNeighbors(level, node);
@@ -132,8 +152,9 @@ final class GraphFiles {
         var deltas = new int[sorted.length];
         int count = 0;
         for (int i = 0; i < sorted.length; i++) {
-            if (i == 0) deltas[count++] = sorted[0];
-            else if (sorted[i] != sorted[i - 1]) deltas[count++] = sorted[i] - sorted[i - 1];
+            if (i == 0) {
+                deltas[count++] = sorted[0];
+            } else if (sorted[i] != sorted[i - 1]) deltas[count++] = sorted[i] - sorted[i - 1];
         }
         return Arrays.copyOf(deltas, count);
     }
@@ -146,8 +167,11 @@ final class GraphFiles {
         return IntStream.range(0, representatives.length);
     }
 
-    private static IndexOutput create(SegmentWriteState state, String extension) throws IOException {
-        String name = IndexFileNames.segmentFileName(state.segmentInfo.name, state.segmentSuffix, extension);
+    private static IndexOutput create(SegmentWriteState state, String extension)
+            throws IOException {
+        String name =
+                IndexFileNames.segmentFileName(
+                        state.segmentInfo.name, state.segmentSuffix, extension);
         return state.directory.createOutput(name, state.context);
     }
 }

@@ -1,9 +1,10 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.util.List;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.SegmentCommitInfo;
+
+import java.io.IOException;
+import java.util.List;
 
 /** A merge that builds a graph for the merged segment. */
 final class GraphMerge extends MergePolicy.OneMerge {
@@ -39,7 +40,8 @@ final class GraphMerge extends MergePolicy.OneMerge {
     @Override
     public void setMergeInfo(SegmentCommitInfo info) {
         super.setMergeInfo(info);
-        if (info != null) spec.writeTo(info.info); // Lucene sets the info to null when the merge ends.
+        // Lucene sets the info to null when the merge ends.
+        if (info != null) spec.writeTo(info.info);
     }
 
     @Override

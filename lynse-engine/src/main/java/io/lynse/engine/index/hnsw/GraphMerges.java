@@ -1,11 +1,5 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.function.LongSupplier;
 import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.FilterMergePolicy;
@@ -22,16 +16,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
 /**
- * The merge policy and scheduler of one collection. Without a graph index, merges are tiered. With one, {@link GraphPlan} selects the graph merges, and the remaining flat segments are merged in tiers. Thread-safe.
+ * The merge policy and scheduler of one collection. Without a graph index, merges are tiered. With
+ * one, {@link GraphPlan} selects the graph merges, and the remaining flat segments are merged in
+ * tiers. Thread-safe.
  *
- * <p>A merge that cannot write, for example on a full disk, is aborted, and no merge starts for one minute.
+ * <p>A merge that cannot write, for example on a full disk, is aborted, and no merge starts for one
+ * minute.
  */
 public final class GraphMerges {
 
     private static final Logger log = LoggerFactory.getLogger(GraphMerges.class);
 
-    /** The number of merges that may be pending before flushes stall. The second thread runs flat merges during a graph build. */
+    /**
+     * The number of merges that may be pending before flushes stall. The second thread runs flat
+     * merges during a graph build.
+     */
     private static final int MERGES_MAX = 6;
 
     private static final int THREADS_MAX = 2;
@@ -45,7 +52,10 @@ public final class GraphMerges {
         /** Called when a merge ends, whatever its outcome. */
         void onMergeEnded();
 
-        /** Called when a merge fails to write, in addition to {@link #onMergeEnded}. The listener should trigger merge selection again after {@link #FAILURE_BACKOFF}. */
+        /**
+         * Called when a merge fails to write, in addition to {@link #onMergeEnded}. The listener
+         * should trigger merge selection again after {@link #FAILURE_BACKOFF}.
+         */
         void onWriteFailure();
     }
 
@@ -60,12 +70,18 @@ public final class GraphMerges {
     private volatile @Nullable Failure failure;
     private volatile @Nullable GraphMerge proposed;
 
-    /** @param buildCounter counts the graph builds of this collection */
+    /**
+     * @param buildCounter counts the graph builds of this collection
+     */
     public GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener) {
         this(builds, buildCounter, listener, System::nanoTime);
     }
 
-    GraphMerges(GraphBuilds builds, GraphBuildCounter buildCounter, Listener listener, LongSupplier clock) {
+    GraphMerges(
+            GraphBuilds builds,
+            GraphBuildCounter buildCounter,
+            Listener listener,
+            LongSupplier clock) {
         this.builds = builds;
         this.buildCounter = buildCounter;
         this.listener = listener;
@@ -81,7 +97,10 @@ public final class GraphMerges {
         config.setMergePolicy(policy);
     }
 
-    /** Sets the graph that later merges build, or none if null. Aborts a running build of a different graph. */
+    /**
+     * Sets the graph that later merges build, or none if null. Aborts a running build of a
+     * different graph.
+     */
     public void request(@Nullable GraphSpec spec) {
         failure = null;
         requested = spec;
@@ -105,18 +124,26 @@ public final class GraphMerges {
             }
         }
         long rows = segments.stream().mapToLong(GraphPlan.Segment::live).sum();
-        long linked = segments.stream().filter(GraphPlan.Segment::graph).mapToLong(GraphPlan.Segment::live).sum();
+        long linked =
+                segments.stream()
+                        .filter(GraphPlan.Segment::graph)
+                        .mapToLong(GraphPlan.Segment::live)
+                        .sum();
         Failure failed = failure;
         IndexState.Problem problem = failed == null ? null : failed.problem;
         GraphPlan plan = GraphPlan.of(segments, spec.m(), builds.heapMax());
         if (problem == null && plan instanceof GraphPlan.TooLarge large) problem = tooLarge(large);
-        IndexState.Phase phase = linked > 0 || plan instanceof GraphPlan.UpToDate
-                ? IndexState.Phase.READY
-                : problem != null ? IndexState.Phase.FAILED : IndexState.Phase.BUILDING;
+        IndexState.Phase phase =
+                linked > 0 || plan instanceof GraphPlan.UpToDate
+                        ? IndexState.Phase.READY
+                        : problem != null ? IndexState.Phase.FAILED : IndexState.Phase.BUILDING;
         return new IndexState(phase, rows, linked, problem);
     }
 
-    /** Returns whether merges are backing off. The failure is cleared when the backoff ends, so that the next merge tests the disk again. */
+    /**
+     * Returns whether merges are backing off. The failure is cleared when the backoff ends, so that
+     * the next merge tests the disk again.
+     */
     private boolean isBackingOff() {
         Failure failed = failure;
         if (failed == null) return false;
@@ -126,12 +153,25 @@ public final class GraphMerges {
     }
 
     private IndexState.Problem tooLarge(GraphPlan.TooLarge large) {
-        return new IndexState.Problem(IndexState.Cause.HEAP, "building a graph of " + large.rows() + " rows needs about " + (large.heapBytes() >> 20) + " MiB of heap, but the limit is "
-                + (builds.heapMax() >> 20) + " MiB; start the node with a larger heap (-Xmx)");
+        return new IndexState.Problem(
+                IndexState.Cause.HEAP,
+                "building a graph of "
+                        + large.rows()
+                        + " rows needs about "
+                        + (large.heapBytes() >> 20)
+                        + " MiB of heap, but the limit is "
+                        + (builds.heapMax() >> 20)
+                        + " MiB; start the node with a larger heap (-Xmx)");
     }
 
-    private static GraphPlan.Segment segment(SegmentCommitInfo info, int live, GraphSpec spec, boolean merging) {
-        return new GraphPlan.Segment(info.info.name, info.info.maxDoc(), live, spec.equals(GraphSpec.of(info.info)), merging);
+    private static GraphPlan.Segment segment(
+            SegmentCommitInfo info, int live, GraphSpec spec, boolean merging) {
+        return new GraphPlan.Segment(
+                info.info.name,
+                info.info.maxDoc(),
+                live,
+                spec.equals(GraphSpec.of(info.info)),
+                merging);
     }
 
     private final class Policy extends FilterMergePolicy {
@@ -147,13 +187,17 @@ public final class GraphMerges {
         }
 
         @Override
-        public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
+        public @Nullable MergeSpecification findMerges(
+                MergeTrigger trigger, SegmentInfos infos, MergeContext context) throws IOException {
             if (isBackingOff()) return null;
             GraphSpec spec = requested;
             if (spec == null) return super.findMerges(trigger, infos, context);
             Set<SegmentCommitInfo> merging = context.getMergingSegments();
             GraphMerge last = proposed;
-            boolean building = last != null && !last.finished() && last.segments.stream().anyMatch(merging::contains);
+            boolean building =
+                    last != null
+                            && !last.finished()
+                            && last.segments.stream().anyMatch(merging::contains);
             if (building) return flatMerge(trigger, infos, context, spec);
             var segments = new ArrayList<GraphPlan.Segment>();
             for (SegmentCommitInfo info : infos) {
@@ -163,25 +207,38 @@ public final class GraphMerges {
             return switch (GraphPlan.of(segments, spec.m(), builds.heapMax())) {
                 case GraphPlan.Merge(List<String> names, _) -> graphMerge(infos, names, spec);
                 case GraphPlan.Wait() -> null;
-                case GraphPlan.UpToDate(), GraphPlan.TooLarge _ -> flatMerge(trigger, infos, context, spec);
+                case GraphPlan.UpToDate(), GraphPlan.TooLarge _ ->
+                        flatMerge(trigger, infos, context, spec);
             };
         }
 
-        private MergeSpecification graphMerge(SegmentInfos infos, List<String> names, GraphSpec spec) {
-            var merge = new GraphMerge(infos.asList().stream().filter(info -> names.contains(info.info.name)).toList(), spec);
+        private MergeSpecification graphMerge(
+                SegmentInfos infos, List<String> names, GraphSpec spec) {
+            var merge =
+                    new GraphMerge(
+                            infos.asList().stream()
+                                    .filter(info -> names.contains(info.info.name))
+                                    .toList(),
+                            spec);
             proposed = merge;
             var specification = new MergeSpecification();
             specification.add(merge);
             return specification;
         }
 
-        /** Selects a tiered merge among the flat segments. Only one runs at a time, so that merges never queue behind a build and stall flushes. */
-        private @Nullable MergeSpecification flatMerge(MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
+        /**
+         * Selects a tiered merge among the flat segments. Only one runs at a time, so that merges
+         * never queue behind a build and stall flushes.
+         */
+        private @Nullable MergeSpecification flatMerge(
+                MergeTrigger trigger, SegmentInfos infos, MergeContext context, GraphSpec spec)
                 throws IOException {
             var rest = new SegmentInfos(infos.getIndexCreatedVersionMajor());
             for (SegmentCommitInfo info : infos) {
                 boolean flat = !spec.equals(GraphSpec.of(info.info));
-                if (flat && context.getMergingSegments().contains(info) && !isBuilding(info)) return null;
+                if (flat && context.getMergingSegments().contains(info) && !isBuilding(info)) {
+                    return null;
+                }
                 if (flat) rest.add(info);
             }
             MergeSpecification found = super.findMerges(trigger, rest, context);
@@ -212,23 +269,41 @@ public final class GraphMerges {
         }
 
         private void countFailure(MergePolicy.OneMerge failed) {
-            if (failed instanceof GraphMerge graph && graph.markFailed()) builds.recordFailure(buildCounter);
+            if (failed instanceof GraphMerge graph && graph.markFailed()) {
+                builds.recordFailure(buildCounter);
+            }
         }
 
         @Override
         public Directory wrapForMerge(MergePolicy.OneMerge merge, Directory directory) {
-            return new MergeDirectory(super.wrapForMerge(merge, directory), failed -> abortMerge(merge, failed));
+            return new MergeDirectory(
+                    super.wrapForMerge(merge, directory), failed -> abortMerge(merge, failed));
         }
 
-        private MergePolicy.MergeAbortedException abortMerge(MergePolicy.OneMerge merge, IOException failed) {
-            if (failure == null) log.atWarn().addKeyValue("rows", merge.totalNumDocs()).setCause(failed).log("merge aborted after a write error");
-            failure = new Failure(new IndexState.Problem(IndexState.Cause.DISK, "cannot write the merged segment: " + failed.getMessage()), clock.getAsLong());
+        private MergePolicy.MergeAbortedException abortMerge(
+                MergePolicy.OneMerge merge, IOException failed) {
+            if (failure == null) {
+                log.atWarn()
+                        .addKeyValue("rows", merge.totalNumDocs())
+                        .setCause(failed)
+                        .log("merge aborted after a write error");
+            }
+            failure =
+                    new Failure(
+                            new IndexState.Problem(
+                                    IndexState.Cause.DISK,
+                                    "cannot write the merged segment: " + failed.getMessage()),
+                            clock.getAsLong());
             countFailure(merge);
             listener.onWriteFailure();
-            return new MergePolicy.MergeAbortedException("cannot write the merged segment: " + failed.getMessage());
+            return new MergePolicy.MergeAbortedException(
+                    "cannot write the merged segment: " + failed.getMessage());
         }
 
-        /** Logs the failure instead of printing it to the console. The writer is already closed, and the collection will report that. */
+        /**
+         * Logs the failure instead of printing it to the console. The writer is already closed, and
+         * the collection will report that.
+         */
         @Override
         protected void handleMergeException(Throwable failed) {
             log.atError().setCause(failed).log("merge failed");

@@ -4,18 +4,29 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Decides the next merge for a collection with a graph index. One large segment has the graph. Newer rows form a tail of small flat segments, which searches scan. When the tail grows too large, it is merged into the large segment. That rewrites all vectors, but only links the new ones. The decision is a pure function. */
+/**
+ * Decides the next merge for a collection with a graph index. One large segment has the graph.
+ * Newer rows form a tail of small flat segments, which searches scan. When the tail grows too
+ * large, it is merged into the large segment. That rewrites all vectors, but only links the new
+ * ones. The decision is a pure function.
+ */
 sealed interface GraphPlan {
 
     /** The minimum number of rows for a graph. Scanning fewer rows is as fast as a graph search. */
     int GRAPH_ROWS_MIN = 2_048;
 
-    /** The tail is merged when it reaches this many rows or 1/{@link #TAIL_DIVISOR} of the graph's rows, whichever is larger. */
+    /**
+     * The tail is merged when it reaches this many rows or 1/{@link #TAIL_DIVISOR} of the graph's
+     * rows, whichever is larger.
+     */
     int TAIL_ROWS_MIN = 2_048;
 
     int TAIL_DIVISOR = 32;
 
-    /** A graph segment is rewritten when more than one in this many rows is deleted. Lucene repairs and reuses the links if at most 40% are deleted. */
+    /**
+     * A graph segment is rewritten when more than one in this many rows is deleted. Lucene repairs
+     * and reuses the links if at most 40% are deleted.
+     */
     int DELETED_DIVISOR = 5;
 
     /**
@@ -43,14 +54,24 @@ sealed interface GraphPlan {
     record TooLarge(long rows, long heapBytes) implements GraphPlan {}
 
     static GraphPlan of(List<Segment> segments, int m, long heapMax) {
-        List<Segment> tail = segments.stream().filter(segment -> !segment.graph && segment.live > 0).toList();
+        List<Segment> tail =
+                segments.stream().filter(segment -> !segment.graph && segment.live > 0).toList();
         long tailRows = live(tail);
-        // Prefer the largest graph, because searching one graph takes about as long as searching each of two halves.
-        List<Segment> graphs = segments.stream().filter(Segment::graph).sorted(Comparator.comparingInt(Segment::live).reversed()).toList();
-        if (graphs.isEmpty()) return tailRows < GRAPH_ROWS_MIN ? new UpToDate() : merge(tail, tailRows, m, heapMax);
+        // Prefer the largest graph, because searching one graph takes about as long as searching
+        // each of two halves.
+        List<Segment> graphs =
+                segments.stream()
+                        .filter(Segment::graph)
+                        .sorted(Comparator.comparingInt(Segment::live).reversed())
+                        .toList();
+        if (graphs.isEmpty()) {
+            return tailRows < GRAPH_ROWS_MIN ? new UpToDate() : merge(tail, tailRows, m, heapMax);
+        }
         Segment largest = graphs.getFirst();
         boolean tooManyDeleted = largest.rows - largest.live > largest.rows / DELETED_DIVISOR;
-        if (!tooManyDeleted && tailRows < Math.max(TAIL_ROWS_MIN, largest.live / TAIL_DIVISOR)) return new UpToDate();
+        if (!tooManyDeleted && tailRows < Math.max(TAIL_ROWS_MIN, largest.live / TAIL_DIVISOR)) {
+            return new UpToDate();
+        }
         for (Segment graph : graphs) {
             if (!fits(graph.live + tailRows, m, heapMax)) continue;
             var all = new ArrayList<>(List.of(graph));

@@ -1,8 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.row.RowDocument;
-import java.io.IOException;
-import java.util.Map;
+
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.hnsw.HnswGraphProvider;
 import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
@@ -15,23 +14,36 @@ import org.apache.lucene.store.DataAccessHint;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters and its {@link Duplicates}. */
+import java.io.IOException;
+import java.util.Map;
+
+/**
+ * Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters and its {@link
+ * Duplicates}.
+ */
 final class GraphReader extends KnnVectorsReader {
 
     private final KnnVectorsReader in;
     private final GraphSpec spec;
     private volatile @Nullable Duplicates duplicates;
 
-    /** @param in a {@link HnswGraphProvider} */
+    /**
+     * @param in a {@link HnswGraphProvider}
+     */
     GraphReader(KnnVectorsReader in, GraphSpec spec) {
         this.in = in;
         this.spec = spec;
     }
 
-    /** Returns the graph reader behind a segment's vector reader, or null if the segment has no graph. */
+    /**
+     * Returns the graph reader behind a segment's vector reader, or null if the segment has no
+     * graph.
+     */
     static @Nullable GraphReader of(@Nullable KnnVectorsReader vectors) {
         return vectors instanceof PerFieldKnnVectorsFormat.FieldsReader fields
-                && fields.getFieldReader(RowDocument.VECTOR) instanceof GraphReader graph ? graph : null;
+                        && fields.getFieldReader(RowDocument.VECTOR) instanceof GraphReader graph
+                ? graph
+                : null;
     }
 
     GraphSpec spec() {
@@ -60,7 +72,8 @@ final class GraphReader extends KnnVectorsReader {
     }
 
     @Override
-    public FloatVectorValues getFloatVectorValues(String field, DataAccessHint hint) throws IOException {
+    public FloatVectorValues getFloatVectorValues(String field, DataAccessHint hint)
+            throws IOException {
         return in.getFloatVectorValues(field, hint);
     }
 
@@ -70,12 +83,14 @@ final class GraphReader extends KnnVectorsReader {
     }
 
     @Override
-    public void search(String field, float[] target, KnnCollector collector, AcceptDocs accept) throws IOException {
+    public void search(String field, float[] target, KnnCollector collector, AcceptDocs accept)
+            throws IOException {
         in.search(field, target, collector, accept);
     }
 
     @Override
-    public void search(String field, byte[] target, KnnCollector collector, AcceptDocs accept) throws IOException {
+    public void search(String field, byte[] target, KnnCollector collector, AcceptDocs accept)
+            throws IOException {
         in.search(field, target, collector, accept);
     }
 

@@ -2,10 +2,7 @@ package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.stream.IntStream;
+
 import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.SegmentReader;
@@ -16,18 +13,33 @@ import org.apache.lucene.search.TopKnnCollector;
 import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the graph of one segment with Lucene's HNSW search. Rows that are not live are traversed but not returned. The results are candidates, and the caller computes their exact scores. Stateless. */
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * Searches the graph of one segment with Lucene's HNSW search. Rows that are not live are traversed
+ * but not returned. The results are candidates, and the caller computes their exact scores.
+ * Stateless.
+ */
 public final class GraphSearch {
 
-    /** The approximate number of nodes visited per beam entry. A scan is faster if there are fewer live rows than visits. */
+    /**
+     * The approximate number of nodes visited per beam entry. A scan is faster if there are fewer
+     * live rows than visits.
+     */
     private static final int VISITS_PER_CANDIDATE = 16;
 
-    /** If fewer than one in this many rows is live, the search would mostly traverse rejected nodes. */
+    /**
+     * If fewer than one in this many rows is live, the search would mostly traverse rejected nodes.
+     */
     private static final int LIVE_DIVISOR = 16;
 
     /**
-     * A filter that selects mostly duplicates accepts few nodes, and the search would visit the whole graph to fill its
-     * beam. The search gives way to a scan after this multiple of the usual number of visits.
+     * A filter that selects mostly duplicates accepts few nodes, and the search would visit the
+     * whole graph to fill its beam. The search gives way to a scan after this multiple of the usual
+     * number of visits.
      */
     private static final int VISIT_LIMIT_FACTOR = 4 * LIVE_DIVISOR;
 
@@ -40,7 +52,8 @@ public final class GraphSearch {
 
     /** Returns whether the segment has a graph for this metric. */
     public static boolean hasGraph(LeafReader reader, Metric metric) {
-        return reader instanceof SegmentReader segment && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
+        return reader instanceof SegmentReader segment
+                && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
     }
 
     /**
@@ -52,48 +65,74 @@ public final class GraphSearch {
      * @param k the minimum number of rows to find, if the segment has that many
      * @param live the rows that may be returned, or null for all
      * @param liveCount the number of rows that may be returned
-     * @return the documents in ascending order, or null if the caller should scan because that is faster or the graph found too few rows. Each document also represents its {@link #duplicatesOf duplicates}, and may itself not be live.
+     * @return the documents in ascending order, or null if the caller should scan because that is
+     *     faster or the graph found too few rows. Each document also represents its {@link
+     *     #duplicatesOf duplicates}, and may itself not be live.
      */
-    public static int @Nullable [] candidates(LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
+    public static int @Nullable [] candidates(
+            LeafReader reader, float[] query, int beam, int k, @Nullable Bits live, int liveCount)
             throws IOException {
-        if (liveCount <= expectedVisits(beam) || liveCount < reader.maxDoc() / LIVE_DIVISOR) return null;
+        if (liveCount <= expectedVisits(beam) || liveCount < reader.maxDoc() / LIVE_DIVISOR) {
+            return null;
+        }
         Duplicates duplicates = duplicates(reader);
-        long visitLimit = duplicates.isEmpty() ? Integer.MAX_VALUE : expectedVisits(beam) * VISIT_LIMIT_FACTOR;
+        long visitLimit =
+                duplicates.isEmpty()
+                        ? Integer.MAX_VALUE
+                        : expectedVisits(beam) * VISIT_LIMIT_FACTOR;
         var collector = new TopKnnCollector(beam, (int) Math.min(visitLimit, Integer.MAX_VALUE));
-        Bits accepted = duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
-        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, new LiveDocs(accepted, liveCount));
+        Bits accepted =
+                duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
+        reader.searchNearestVectors(
+                RowDocument.VECTOR, query, collector, new LiveDocs(accepted, liveCount));
         if (collector.earlyTerminated()) return null;
         ScoreDoc[] found = collector.topDocs().scoreDocs;
-        // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders the ties by id.
+        // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders
+        // the ties by id.
         if (found.length > 1 && found[0].score == found[found.length - 1].score) return null;
         int[] documents = Arrays.stream(found).mapToInt(hit -> hit.doc).toArray();
         if (!hasLiveRows(documents, duplicates, live, Math.min(k, liveCount))) return null;
-        return IntStream.concat(Arrays.stream(documents), duplicates.unlinkedRepresentatives()).sorted().toArray();
+        return IntStream.concat(Arrays.stream(documents), duplicates.unlinkedRepresentatives())
+                .sorted()
+                .toArray();
     }
 
-    /** Returns the other rows that a candidate represents, live or not, in ascending order; null if there are none. */
-    public static @Nullable IntStream duplicatesOf(LeafReader reader, int candidate) throws IOException {
+    /**
+     * Returns the other rows that a candidate represents, live or not, in ascending order; null if
+     * there are none.
+     */
+    public static @Nullable IntStream duplicatesOf(LeafReader reader, int candidate)
+            throws IOException {
         Duplicates duplicates = duplicates(reader);
         return duplicates.hasDuplicates(candidate) ? duplicates.of(candidate) : null;
     }
 
-    /** Returns an upper bound for the difference between the score of a candidate and the scores of its duplicates. */
+    /**
+     * Returns an upper bound for the difference between the score of a candidate and the scores of
+     * its duplicates.
+     */
     public static double duplicateTolerance(Metric metric, int dimension) {
         return DuplicateFinder.scoreTolerance(metric, dimension);
     }
 
     private static Duplicates duplicates(LeafReader reader) throws IOException {
-        return Objects.requireNonNull(GraphReader.of(((CodecReader) reader).getVectorReader())).duplicates();
+        return Objects.requireNonNull(GraphReader.of(((CodecReader) reader).getVectorReader()))
+                .duplicates();
     }
 
-    private static boolean hasLiveRows(int[] documents, Duplicates duplicates, @Nullable Bits live, int required) {
+    private static boolean hasLiveRows(
+            int[] documents, Duplicates duplicates, @Nullable Bits live, int required) {
         if (documents.length >= required) return true;
-        IntStream rows = IntStream.concat(Arrays.stream(documents), Arrays.stream(documents).flatMap(duplicates::of));
-        return rows.filter(row -> live == null || live.get(row)).limit(required).count() == required;
+        IntStream rows =
+                IntStream.concat(
+                        Arrays.stream(documents), Arrays.stream(documents).flatMap(duplicates::of));
+        return rows.filter(row -> live == null || live.get(row)).limit(required).count()
+                == required;
     }
 
     /** Accepts the linked rows whose group has a live row. */
-    private record LiveGroups(Duplicates duplicates, @Nullable Bits live, int length) implements Bits {
+    private record LiveGroups(Duplicates duplicates, @Nullable Bits live, int length)
+            implements Bits {
 
         @Override
         public boolean get(int row) {

@@ -1,11 +1,13 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.model.index.Metric;
+
 import org.apache.lucene.index.SegmentInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metric and build parameters of a graph. They are stored as attributes of the Lucene segment. A segment without these attributes has no graph.
+ * The metric and build parameters of a graph. They are stored as attributes of the Lucene segment.
+ * A segment without these attributes has no graph.
  *
  * @param metric IP, L2 or COSINE
  * @param m the maximum number of links per node on the upper levels. Level 0 allows twice as many.
@@ -23,14 +25,24 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
     private static final String EF_CONSTRUCTION_ATTRIBUTE = "lynse.hnsw.ef_construction";
 
     public GraphSpec {
-        if (metric != Metric.IP && metric != Metric.L2 && metric != Metric.COSINE) throw new IllegalArgumentException("HNSW does not support the metric " + metric);
-        if (m < 1 || m > M_MAX) throw new IllegalArgumentException("m must be between 1 and " + M_MAX + ": " + m);
+        if (metric != Metric.IP && metric != Metric.L2 && metric != Metric.COSINE) {
+            throw new IllegalArgumentException("HNSW does not support the metric " + metric);
+        }
+        if (m < 1 || m > M_MAX) {
+            throw new IllegalArgumentException("m must be between 1 and " + M_MAX + ": " + m);
+        }
         if (efConstruction < 1 || efConstruction > EF_CONSTRUCTION_MAX) {
-            throw new IllegalArgumentException("ef_construction must be between 1 and " + EF_CONSTRUCTION_MAX + ": " + efConstruction);
+            throw new IllegalArgumentException(
+                    "ef_construction must be between 1 and "
+                            + EF_CONSTRUCTION_MAX
+                            + ": "
+                            + efConstruction);
         }
     }
 
-    /** Stores this specification in the attributes of a segment that has or is building the graph. */
+    /**
+     * Stores this specification in the attributes of a segment that has or is building the graph.
+     */
     void writeTo(SegmentInfo segment) {
         segment.putAttribute(METRIC_ATTRIBUTE, metric.name());
         segment.putAttribute(M_ATTRIBUTE, Integer.toString(m));
@@ -40,7 +52,12 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
     /** Returns the specification stored in a segment, or null if it has no graph. */
     static @Nullable GraphSpec of(SegmentInfo segment) {
         Metric metric = metricOf(segment);
-        return metric == null ? null : new GraphSpec(metric, intAttribute(segment, M_ATTRIBUTE), intAttribute(segment, EF_CONSTRUCTION_ATTRIBUTE));
+        return metric == null
+                ? null
+                : new GraphSpec(
+                        metric,
+                        intAttribute(segment, M_ATTRIBUTE),
+                        intAttribute(segment, EF_CONSTRUCTION_ATTRIBUTE));
     }
 
     /** Returns the metric of the segment's graph, or null if it has no graph. */
@@ -51,7 +68,10 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
 
     private static int intAttribute(SegmentInfo segment, String attribute) {
         String value = segment.getAttribute(attribute);
-        if (value == null) throw new IllegalArgumentException("segment " + segment.name + " has no attribute " + attribute);
+        if (value == null) {
+            throw new IllegalArgumentException(
+                    "segment " + segment.name + " has no attribute " + attribute);
+        }
         return Integer.parseInt(value);
     }
 }

@@ -1,7 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.model.ElementType;
-import java.io.IOException;
+
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;
 import org.apache.lucene.codecs.KnnVectorsWriter;
 import org.apache.lucene.codecs.hnsw.FlatVectorsFormat;
@@ -20,7 +20,13 @@ import org.apache.lucene.store.IOContext;
 import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 
-/** Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are copied immediately. The graph build then waits for any other build to finish, because only one graph may be on the heap at a time. It stops if the merge is aborted. */
+import java.io.IOException;
+
+/**
+ * Writes the vectors and the graph of a merged segment, which has one vector field. The vectors are
+ * copied immediately. The graph build then waits for any other build to finish, because only one
+ * graph may be on the heap at a time. It stops if the merge is aborted.
+ */
 final class GraphWriter extends KnnVectorsWriter {
 
     private final SegmentWriteState state;
@@ -32,7 +38,13 @@ final class GraphWriter extends KnnVectorsWriter {
     private final FlatVectorsWriter writer;
     private boolean writerClosed;
 
-    GraphWriter(SegmentWriteState state, ElementType elements, GraphSpec spec, GraphBuilds builds, GraphBuildCounter buildCounter) throws IOException {
+    GraphWriter(
+            SegmentWriteState state,
+            ElementType elements,
+            GraphSpec spec,
+            GraphBuilds builds,
+            GraphBuildCounter buildCounter)
+            throws IOException {
         this.state = state;
         this.spec = spec;
         this.builds = builds;
@@ -45,20 +57,39 @@ final class GraphWriter extends KnnVectorsWriter {
     public IORunnable mergeOneField(FieldInfo field, MergeState merge) throws IOException {
         writer.mergeOneFlatVectorField(field, merge);
         int rows = merge.segmentInfo.maxDoc();
-        return () -> builds.build(buildCounter, spec, rows, progress, merge::checkAborted, () -> writeGraph(field, merge));
+        return () ->
+                builds.build(
+                        buildCounter,
+                        spec,
+                        rows,
+                        progress,
+                        merge::checkAborted,
+                        () -> writeGraph(field, merge));
     }
 
     private void writeGraph(FieldInfo field, MergeState merge) throws IOException {
         finish();
-        IOContext context = state.context.union(FileTypeHint.DATA, FileDataHint.KNN_VECTORS, DataAccessHint.RANDOM);
-        var read = new SegmentReadState(
-                state.directory, state.segmentInfo, state.fieldInfos, context, state.segmentSuffix);
+        IOContext context =
+                state.context.union(
+                        FileTypeHint.DATA, FileDataHint.KNN_VECTORS, DataAccessHint.RANDOM);
+        var read =
+                new SegmentReadState(
+                        state.directory,
+                        state.segmentInfo,
+                        state.fieldInfos,
+                        context,
+                        state.segmentSuffix);
         try (FlatVectorsReader reader = flat.fieldsReader(read)) {
             FloatVectorValues vectors = reader.getFloatVectorValues(field.name);
-            int[] representatives = DuplicateFinder.representatives(vectors, spec.metric(), merge::checkAborted);
-            RandomVectorScorerSupplier scorers = reader.getFlatVectorScorer(field.name)
-                    .getRandomVectorScorerSupplier(field.getVectorSimilarityFunction(), vectors);
-            new GraphFiles(GraphBuilder.build(spec, merge, representatives, scorers), representatives)
+            int[] representatives =
+                    DuplicateFinder.representatives(vectors, spec.metric(), merge::checkAborted);
+            RandomVectorScorerSupplier scorers =
+                    reader.getFlatVectorScorer(field.name)
+                            .getRandomVectorScorerSupplier(
+                                    field.getVectorSimilarityFunction(), vectors);
+            new GraphFiles(
+                            GraphBuilder.build(spec, merge, representatives, scorers),
+                            representatives)
                     .write(state, field);
         }
     }
@@ -73,7 +104,10 @@ final class GraphWriter extends KnnVectorsWriter {
         throw new IllegalStateException("only merges can write a segment with a graph");
     }
 
-    /** Completes the vector files. The graph is built from these files, so this runs before the build too. */
+    /**
+     * Completes the vector files. The graph is built from these files, so this runs before the
+     * build too.
+     */
     @Override
     public void finish() throws IOException {
         if (writerClosed) return;

@@ -1,12 +1,18 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.model.ElementType;
+
 import org.jspecify.annotations.Nullable;
 
-/** The {@link VectorsFormat} for float16 collections. It has a distinct name, so that float16 vectors are never read as float32. */
+/**
+ * The {@link VectorsFormat} for float16 collections. It has a distinct name, so that float16
+ * vectors are never read as float32.
+ */
 public final class HalfVectorsFormat extends VectorsFormat {
 
-    /** Must never change: it appears in file names, and Lucene looks it up when it opens a segment. */
+    /**
+     * Must never change: it appears in file names, and Lucene looks it up when it opens a segment.
+     */
     private static final String NAME = "LynseHalfVectors";
 
     /** Creates a read-only instance. Called by Lucene's service loader. */

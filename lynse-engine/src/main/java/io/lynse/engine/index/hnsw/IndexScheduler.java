@@ -4,8 +4,8 @@ import io.lynse.storage.resource.TaskGroup;
 import io.lynse.storage.resource.TaskPool;
 
 /**
- * Connects the collections of one engine to the shared {@link GraphBuilds}. It runs the follow-up work of a merge on
- * another thread, because the merge thread must not block.
+ * Connects the collections of one engine to the shared {@link GraphBuilds}. It runs the follow-up
+ * work of a merge on another thread, because the merge thread must not block.
  */
 public final class IndexScheduler implements AutoCloseable {
 
@@ -18,7 +18,9 @@ public final class IndexScheduler implements AutoCloseable {
         this(builds, TaskPool.fixed("lynse-index", 1).exclusiveGroup());
     }
 
-    /** @param tasks is closed together with this */
+    /**
+     * @param tasks is closed together with this
+     */
     public IndexScheduler(GraphBuilds builds, TaskGroup tasks) {
         this.builds = builds;
         this.tasks = tasks;
@@ -28,7 +30,10 @@ public final class IndexScheduler implements AutoCloseable {
         return builds;
     }
 
-    /** @param checkpoint requests a checkpoint without blocking. An uncommitted graph would have to be rebuilt after a crash. */
+    /**
+     * @param checkpoint requests a checkpoint without blocking. An uncommitted graph would have to
+     *     be rebuilt after a crash.
+     */
     public void onGraphBuilt(Runnable checkpoint) {
         graphBuilt = checkpoint;
     }
@@ -50,7 +55,10 @@ public final class IndexScheduler implements AutoCloseable {
         tasks.schedule(task, GraphMerges.FAILURE_BACKOFF);
     }
 
-    /** Returns a listener that runs the task after every merge, and again after the backoff that follows a write failure. */
+    /**
+     * Returns a listener that runs the task after every merge, and again after the backoff that
+     * follows a write failure.
+     */
     public GraphMerges.Listener mergeListener(Runnable task) {
         return new GraphMerges.Listener() {
             @Override

@@ -1,10 +1,12 @@
 package io.lynse.engine.index.hnsw;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Locale;
+
 /**
- * The current state of a collection's index. Searches work in every state, because rows without a graph are scanned.
+ * The current state of a collection's index. Searches work in every state, because rows without a
+ * graph are scanned.
  *
  * @param rows the number of rows in segments
  * @param linked the number of those rows that are in a graph of the requested kind
@@ -39,18 +41,22 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
         }
     }
 
-    /** @param text a message for the operator, including how to fix the problem */
+    /**
+     * @param text a message for the operator, including how to fix the problem
+     */
     public record Problem(Cause cause, String text) {}
 
     static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
 
     /** Returns a human-readable summary. */
     public String text() {
-        String summary = switch (phase) {
-            case NONE, FAILED -> "exact";
-            case BUILDING -> "building, scanning " + rows + " rows until the graph is ready";
-            case READY -> "ready, " + linked + " of " + rows + " rows in the graph";
-        };
+        String summary =
+                switch (phase) {
+                    case NONE, FAILED -> "exact";
+                    case BUILDING ->
+                            "building, scanning " + rows + " rows until the graph is ready";
+                    case READY -> "ready, " + linked + " of " + rows + " rows in the graph";
+                };
         return problem == null ? summary : summary + ": " + problem.text;
     }
 }

@@ -1,7 +1,5 @@
 package io.lynse.engine.index.hnsw;
 
-import java.io.IOException;
-import java.util.function.Function;
 import org.apache.lucene.index.MergePolicy.MergeAbortedException;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FilterDirectory;
@@ -9,12 +7,21 @@ import org.apache.lucene.store.FilterIndexOutput;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexOutput;
 
-/** Converts write errors during a merge into a merge abort. A failed merge permanently closes Lucene's writer, but an aborted merge only discards its files. Running out of disk space during a merge loses no data, because the rows are still in the source segments. */
+import java.io.IOException;
+import java.util.function.Function;
+
+/**
+ * Converts write errors during a merge into a merge abort. A failed merge permanently closes
+ * Lucene's writer, but an aborted merge only discards its files. Running out of disk space during a
+ * merge loses no data, because the rows are still in the source segments.
+ */
 final class MergeDirectory extends FilterDirectory {
 
     private final Function<IOException, MergeAbortedException> onWriteError;
 
-    /** @param onWriteError receives the write error and returns the exception that aborts the merge */
+    /**
+     * @param onWriteError receives the write error and returns the exception that aborts the merge
+     */
     MergeDirectory(Directory in, Function<IOException, MergeAbortedException> onWriteError) {
         super(in);
         this.onWriteError = onWriteError;
@@ -30,7 +37,8 @@ final class MergeDirectory extends FilterDirectory {
     }
 
     @Override
-    public IndexOutput createTempOutput(String prefix, String suffix, IOContext context) throws IOException {
+    public IndexOutput createTempOutput(String prefix, String suffix, IOContext context)
+            throws IOException {
         try {
             IndexOutput output = in.createTempOutput(prefix, suffix, context);
             return new Output(output.getName(), output);

@@ -1,8 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.util.function.IntConsumer;
+
 import org.apache.lucene.codecs.hnsw.FlatVectorScorerUtil;
 import org.apache.lucene.codecs.hnsw.FlatVectorsScorer;
 import org.apache.lucene.index.KnnVectorValues;
@@ -12,14 +11,22 @@ import org.apache.lucene.util.hnsw.RandomVectorScorer;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
+import java.io.IOException;
+import java.util.function.IntConsumer;
+
 /**
- * Wraps Lucene's scorer to use the collection's metric. Lucene fixes a field's similarity function for the life of the index, but the metric is set later by the index mode and can change. The function that Lucene passes in is therefore ignored.
+ * Wraps Lucene's scorer to use the collection's metric. Lucene fixes a field's similarity function
+ * for the life of the index, but the metric is set later by the index mode and can change. The
+ * function that Lucene passes in is therefore ignored.
  *
- * <p>Lucene's scorer returns NaN if the float32 result is undefined, for example for the cosine of a zero vector or when huge products cancel. Lucene's queues rank NaN as the best score, so this class replaces it with the score of unrelated vectors.
+ * <p>Lucene's scorer returns NaN if the float32 result is undefined, for example for the cosine of
+ * a zero vector or when huge products cancel. Lucene's queues rank NaN as the best score, so this
+ * class replaces it with the score of unrelated vectors.
  */
 final class MetricScorer implements FlatVectorsScorer {
 
-    private static final FlatVectorsScorer LUCENE = FlatVectorScorerUtil.getLucene99FlatVectorsScorer();
+    private static final FlatVectorsScorer LUCENE =
+            FlatVectorScorerUtil.getLucene99FlatVectorsScorer();
 
     private final VectorSimilarityFunction function;
     private final float fallbackScore;
@@ -29,33 +36,40 @@ final class MetricScorer implements FlatVectorsScorer {
         this(metric, ordinal -> {});
     }
 
-    /** @param progress receives the ordinal of each vector that is being linked during a graph build */
+    /**
+     * @param progress receives the ordinal of each vector that is being linked during a graph build
+     */
     MetricScorer(Metric metric, IntConsumer progress) {
         this.progress = progress;
-        function = switch (metric) {
-            // Maps the inner product of unnormalized vectors to a positive score.
-            case IP -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
-            case L2 -> VectorSimilarityFunction.EUCLIDEAN;
-            case COSINE -> VectorSimilarityFunction.COSINE;
-            default -> throw new IllegalArgumentException("HNSW does not support the metric " + metric);
-        };
+        function =
+                switch (metric) {
+                    // Maps the inner product of unnormalized vectors to a positive score.
+                    case IP -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
+                    case L2 -> VectorSimilarityFunction.EUCLIDEAN;
+                    case COSINE -> VectorSimilarityFunction.COSINE;
+                    default ->
+                            throw new IllegalArgumentException(
+                                    "HNSW does not support the metric " + metric);
+                };
         fallbackScore = metric == Metric.COSINE ? 0.5f : 0;
     }
 
     @Override
-    public RandomVectorScorerSupplier getRandomVectorScorerSupplier(VectorSimilarityFunction ignored, KnnVectorValues vectors)
-            throws IOException {
+    public RandomVectorScorerSupplier getRandomVectorScorerSupplier(
+            VectorSimilarityFunction ignored, KnnVectorValues vectors) throws IOException {
         return supplier(LUCENE.getRandomVectorScorerSupplier(function, vectors));
     }
 
     @Override
-    public RandomVectorScorer getRandomVectorScorer(VectorSimilarityFunction ignored, KnnVectorValues vectors, float[] target)
+    public RandomVectorScorer getRandomVectorScorer(
+            VectorSimilarityFunction ignored, KnnVectorValues vectors, float[] target)
             throws IOException {
         return new Scorer(LUCENE.getRandomVectorScorer(function, vectors, target));
     }
 
     @Override
-    public RandomVectorScorer getRandomVectorScorer(VectorSimilarityFunction ignored, KnnVectorValues vectors, byte[] target) {
+    public RandomVectorScorer getRandomVectorScorer(
+            VectorSimilarityFunction ignored, KnnVectorValues vectors, byte[] target) {
         throw new UnsupportedOperationException("byte vector queries are not supported");
     }
 

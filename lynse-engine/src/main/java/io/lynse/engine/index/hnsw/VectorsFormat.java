@@ -4,8 +4,7 @@ import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.util.function.IntConsumer;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
@@ -18,14 +17,24 @@ import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.util.function.IntConsumer;
+
 /**
- * The vector format of a segment: flat vectors, optionally with an HNSW graph. The segment's {@link GraphSpec} attributes, set when the segment is created, decide which. A flush writes flat segments, and a {@link GraphMerge} requests a graph.
+ * The vector format of a segment: flat vectors, optionally with an HNSW graph. The segment's {@link
+ * GraphSpec} attributes, set when the segment is created, decide which. A flush writes flat
+ * segments, and a {@link GraphMerge} requests a graph.
  *
- * <p>The files use Lucene's formats: {@code .vec} and {@code .vemf} for flat vectors, and {@code .vex} and {@code .vem} for the graph. Only the format name is custom, because a graph's metric can differ from the field's similarity function. This class stores float32 vectors, and {@link HalfVectorsFormat} stores float16.
+ * <p>The files use Lucene's formats: {@code .vec} and {@code .vemf} for flat vectors, and {@code
+ * .vex} and {@code .vem} for the graph. Only the format name is custom, because a graph's metric
+ * can differ from the field's similarity function. This class stores float32 vectors, and {@link
+ * HalfVectorsFormat} stores float16.
  */
 public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFormat {
 
-    /** Must never change: it appears in file names, and Lucene looks it up when it opens a segment. */
+    /**
+     * Must never change: it appears in file names, and Lucene looks it up when it opens a segment.
+     */
     private static final String NAME = "LynseVectors";
 
     private final ElementType elements;
@@ -37,7 +46,11 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         this(NAME, ElementType.FLOAT32, null, new GraphBuildCounter());
     }
 
-    VectorsFormat(String name, ElementType elements, @Nullable GraphBuilds builds, GraphBuildCounter buildCounter) {
+    VectorsFormat(
+            String name,
+            ElementType elements,
+            @Nullable GraphBuilds builds,
+            GraphBuildCounter buildCounter) {
         super(name);
         this.elements = elements;
         this.builds = builds;
@@ -50,7 +63,8 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
      * @param builds serializes graph builds across the node's collections
      * @param buildCounter counts the builds of this collection
      */
-    public static VectorsFormat forWriting(ElementType elements, GraphBuilds builds, GraphBuildCounter buildCounter) {
+    public static VectorsFormat forWriting(
+            ElementType elements, GraphBuilds builds, GraphBuildCounter buildCounter) {
         return switch (elements) {
             case FLOAT32 -> new VectorsFormat(NAME, elements, builds, buildCounter);
             case FLOAT16 -> new HalfVectorsFormat(builds, buildCounter);
@@ -70,12 +84,14 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
         if (spec == null) return withoutGraph().fieldsReader(state);
         FlatVectorsFormat flat = flat(elements, spec.metric(), ordinal -> {});
-        return new GraphReader(new Lucene99HnswVectorsReader(state, flat.fieldsReader(state)), spec);
+        return new GraphReader(
+                new Lucene99HnswVectorsReader(state, flat.fieldsReader(state)), spec);
     }
 
     @Override
     public int getMaxDimensions(String field) {
-        return CollectionSpec.DIMENSION_MAX; // Lucene's default limit of 1,024 is not a technical one.
+        // Lucene's default limit of 1,024 is not a technical one.
+        return CollectionSpec.DIMENSION_MAX;
     }
 
     /**

@@ -1,4 +1,7 @@
-/** HNSW graphs: selecting the segments that get one, building it in the background, and writing and searching it. */
+/**
+ * HNSW graphs: selecting the segments that get one, building it in the background, and writing and
+ * searching it.
+ */
 @NullMarked
 package io.lynse.engine.index.hnsw;
 

@@ -1,9 +1,13 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.model.index.Metric;
+
 import java.util.Arrays;
 
-/** Keeps the best k rows, ordered by exact distance key and then by tie order. It is a binary heap with the worst row at the root. */
+/**
+ * Keeps the best k rows, ordered by exact distance key and then by tie order. It is a binary heap
+ * with the worst row at the root.
+ */
 final class BestRows {
 
     private final int k;

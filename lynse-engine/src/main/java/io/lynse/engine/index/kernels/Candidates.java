@@ -2,7 +2,12 @@ package io.lynse.engine.index.kernels;
 
 import java.util.Arrays;
 
-/** The rows that may still be among the best k, with lower and upper bounds on their distance keys. The k-th smallest upper bound is the pruning limit: a row whose lower bound exceeds it is excluded. Excluded rows are removed only when the arrays fill up, so the size stays close to the number of survivors. */
+/**
+ * The rows that may still be among the best k, with lower and upper bounds on their distance keys.
+ * The k-th smallest upper bound is the pruning limit: a row whose lower bound exceeds it is
+ * excluded. Excluded rows are removed only when the arrays fill up, so the size stays close to the
+ * number of survivors.
+ */
 final class Candidates {
 
     private static final int INITIAL_CAPACITY = 256;
@@ -59,7 +64,9 @@ final class Candidates {
         high[size] = rowHigh;
         size++;
         if (highCount < k) {
-            if (highCount == highs.length) highs = Arrays.copyOf(highs, (int) Math.min(k, highs.length * 2L));
+            if (highCount == highs.length) {
+                highs = Arrays.copyOf(highs, (int) Math.min(k, highs.length * 2L));
+            }
             highs[highCount] = rowHigh;
             siftUp(highCount++);
             return highCount == k;

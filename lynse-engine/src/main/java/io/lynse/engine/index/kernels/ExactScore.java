@@ -4,9 +4,12 @@ import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
 
 /**
- * Building blocks for exact scores. They perform the same additions in the same order as {@link Distances}, so the results are bit-identical on every machine. Double sums of finite floats cannot overflow, but the final float can.
+ * Building blocks for exact scores. They perform the same additions in the same order as {@link
+ * Distances}, so the results are bit-identical on every machine. Double sums of finite floats
+ * cannot overflow, but the final float can.
  *
- * <p>This package ranks rows by a <em>distance key</em>, for which lower is better under every metric. For inner product, it is the negated score.
+ * <p>This package ranks rows by a <em>distance key</em>, for which lower is better under every
+ * metric. For inner product, it is the negated score.
  */
 final class ExactScore {
 

@@ -1,18 +1,26 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.Distances;
+
+import jdk.incubator.vector.VectorShape;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import jdk.incubator.vector.VectorShape;
 
 /**
- * Exact nearest-neighbor search in one segment. For any data, the results are bit-identical to scoring every accepted row with {@link Distances} and sorting by score and tie order.
+ * Exact nearest-neighbor search in one segment. For any data, the results are bit-identical to
+ * scoring every accepted row with {@link Distances} and sorting by score and tie order.
  *
- * <p>The first pass reads the quantized vectors (one byte per component) and bounds the score of every row with {@link ScoreBound}. The second pass rescores, from the full vectors, the rows that the bounds cannot exclude. For embeddings, these are a few dozen rows. For adversarial data, they can be all rows, which is still correct but about ten times slower. The first pass is memory-bound and is shared by all queries of a batch, so a batch is several times cheaper than separate queries.
+ * <p>The first pass reads the quantized vectors (one byte per component) and bounds the score of
+ * every row with {@link ScoreBound}. The second pass rescores, from the full vectors, the rows that
+ * the bounds cannot exclude. For embeddings, these are a few dozen rows. For adversarial data, they
+ * can be all rows, which is still correct but about ten times slower. The first pass is
+ * memory-bound and is shared by all queries of a batch, so a batch is several times cheaper than
+ * separate queries.
  *
  * <p>Immutable and thread-safe.
  */
@@ -34,11 +42,14 @@ public final class FlatScanner {
     private final int workersMax;
 
     /**
-     * @param executor runs the additional workers. The calling thread always takes part, so a busy or rejecting executor only reduces speed.
+     * @param executor runs the additional workers. The calling thread always takes part, so a busy
+     *     or rejecting executor only reduces speed.
      * @param workersMax the maximum number of threads per search, including the caller, at least 1
      */
     public FlatScanner(Executor executor, int workersMax) {
-        if (workersMax < 1) throw new IllegalArgumentException("workersMax must be at least 1: " + workersMax);
+        if (workersMax < 1) {
+            throw new IllegalArgumentException("workersMax must be at least 1: " + workersMax);
+        }
         this.executor = executor;
         this.workersMax = workersMax;
     }
@@ -48,9 +59,13 @@ public final class FlatScanner {
         return new FlatScanner(Runnable::run, 1);
     }
 
-    /** Returns whether the kernels can run, which requires a JIT-compiled Vector API and SIMD support. If not, no other method of this class may be called. */
+    /**
+     * Returns whether the kernels can run, which requires a JIT-compiled Vector API and SIMD
+     * support. If not, no other method of this class may be called.
+     */
     public static boolean isAvailable() {
-        return ScanKernels.isVectorApiCompiled() && VectorShape.preferredShape().vectorBitSize() >= 128;
+        return ScanKernels.isVectorApiCompiled()
+                && VectorShape.preferredShape().vectorBitSize() >= 128;
     }
 
     /**
@@ -64,20 +79,35 @@ public final class FlatScanner {
     }
 
     /** Returns the best rows for each query, in query order, using one pass over the segment. */
-    public List<SegmentHits> searchAll(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+    public List<SegmentHits> searchAll(
+            SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         for (float[] query : queries) {
             if (query.length != segment.dimension()) {
-                throw new IllegalArgumentException("query dimension " + query.length + " does not match segment dimension " + segment.dimension());
+                throw new IllegalArgumentException(
+                        "query dimension "
+                                + query.length
+                                + " does not match segment dimension "
+                                + segment.dimension());
             }
         }
         if (queries.isEmpty()) return List.of();
-        if (options.k() == 0 || segment.rows() == 0) return queries.stream().map(query -> SegmentHits.NONE).toList();
-        boolean direct = segment.rows() <= DIRECT_ROWS_MAX || options.k() >= segment.rows() / DIRECT_K_DIVISOR && isUnbounded(options);
-        return direct ? searchDirectly(segment, queries, options) : searchInTwoPasses(segment, queries.toArray(float[][]::new), options);
+        if (options.k() == 0 || segment.rows() == 0) {
+            return queries.stream().map(query -> SegmentHits.NONE).toList();
+        }
+        boolean direct =
+                segment.rows() <= DIRECT_ROWS_MAX
+                        || options.k() >= segment.rows() / DIRECT_K_DIVISOR && isUnbounded(options);
+        return direct
+                ? searchDirectly(segment, queries, options)
+                : searchInTwoPasses(segment, queries.toArray(float[][]::new), options);
     }
 
-    /** Scores only the given rows, for use with selective filters. Applies the score floor, but not the row predicate. */
-    public SegmentHits searchRows(SegmentVectors segment, int[] rows, float[] query, ScanOptions options) {
+    /**
+     * Scores only the given rows, for use with selective filters. Applies the score floor, but not
+     * the row predicate.
+     */
+    public SegmentHits searchRows(
+            SegmentVectors segment, int[] rows, float[] query, ScanOptions options) {
         if (options.k() == 0) return SegmentHits.NONE;
         var rescorer = new Rescorer(segment, query, options);
         for (int row : rows) rescorer.add(row);
@@ -88,12 +118,14 @@ public final class FlatScanner {
         return options.floor().maxDistanceKey(options.metric()) == Double.POSITIVE_INFINITY;
     }
 
-    private List<SegmentHits> searchDirectly(SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+    private List<SegmentHits> searchDirectly(
+            SegmentVectors segment, List<float[]> queries, ScanOptions options) {
         int[] rows = IntStream.range(0, segment.rows()).filter(options.accept()::accepts).toArray();
         return queries.stream().map(query -> searchRows(segment, rows, query, options)).toList();
     }
 
-    private List<SegmentHits> searchInTwoPasses(SegmentVectors segment, float[][] queries, ScanOptions options) {
+    private List<SegmentHits> searchInTwoPasses(
+            SegmentVectors segment, float[][] queries, ScanOptions options) {
         QuantizedVectors quantized = segment.quantized();
         var codes = new QueryCodes[queries.length];
         Arrays.setAll(codes, i -> QueryCodes.of(queries[i], quantized, options.metric()));
@@ -101,30 +133,48 @@ public final class FlatScanner {
 
         var results = new SegmentHits[queries.length];
         var next = new AtomicInteger();
-        Workers.run(executor, Math.min(workersMax, queries.length), () -> {
-            for (int i = next.getAndIncrement(); i < queries.length; i = next.getAndIncrement()) {
-                results[i] = rescore(segment, queries[i], mergeCandidates(scans, i), options);
-            }
-        });
+        Workers.run(
+                executor,
+                Math.min(workersMax, queries.length),
+                () -> {
+                    for (int i = next.getAndIncrement();
+                            i < queries.length;
+                            i = next.getAndIncrement()) {
+                        results[i] =
+                                rescore(segment, queries[i], mergeCandidates(scans, i), options);
+                    }
+                });
         return List.of(results);
     }
 
-    private List<GroupScan> scan(QuantizedVectors quantized, QueryCodes[] codes, float[][] queries, ScanOptions options) {
+    private List<GroupScan> scan(
+            QuantizedVectors quantized,
+            QueryCodes[] codes,
+            float[][] queries,
+            ScanOptions options) {
         short[][] tiles = GroupScan.tiles(codes);
         long work = quantized.memory().byteSize() * codes.length;
         int workers = Math.clamp(work / BYTES_PER_WORKER, 1, workersMax);
-        int chunkGroups = workers == 1 ? quantized.groups() : Math.max(1, quantized.groups() / (workers * CHUNKS_PER_WORKER));
+        int chunkGroups =
+                workers == 1
+                        ? quantized.groups()
+                        : Math.max(1, quantized.groups() / (workers * CHUNKS_PER_WORKER));
         List<GroupScan> scans = new ArrayList<>();
         var next = new AtomicInteger();
-        Workers.run(executor, workers, () -> {
-            var scan = new GroupScan(quantized, options, codes, tiles, queries);
-            synchronized (scans) {
-                scans.add(scan);
-            }
-            for (int at = next.getAndAdd(chunkGroups); at < quantized.groups(); at = next.getAndAdd(chunkGroups)) {
-                scan.scan(at, Math.min(quantized.groups(), at + chunkGroups));
-            }
-        });
+        Workers.run(
+                executor,
+                workers,
+                () -> {
+                    var scan = new GroupScan(quantized, options, codes, tiles, queries);
+                    synchronized (scans) {
+                        scans.add(scan);
+                    }
+                    for (int at = next.getAndAdd(chunkGroups);
+                            at < quantized.groups();
+                            at = next.getAndAdd(chunkGroups)) {
+                        scan.scan(at, Math.min(quantized.groups(), at + chunkGroups));
+                    }
+                });
         return scans;
     }
 
@@ -134,8 +184,12 @@ public final class FlatScanner {
         return all;
     }
 
-    /** Rescores the candidates. The k most promising go first, because their exact scores tighten the limit for the rest. */
-    private static SegmentHits rescore(SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
+    /**
+     * Rescores the candidates. The k most promising go first, because their exact scores tighten
+     * the limit for the rest.
+     */
+    private static SegmentHits rescore(
+            SegmentVectors segment, float[] query, Candidates candidates, ScanOptions options) {
         var rescorer = new Rescorer(segment, query, options);
         double initialLimit = candidates.limit();
         for (int i = 0; i < candidates.size(); i++) {
@@ -144,7 +198,9 @@ public final class FlatScanner {
         rescorer.flush();
         for (int i = 0; i < candidates.size(); i++) {
             boolean notScoredYet = candidates.high(i) > initialLimit;
-            if (notScoredYet && candidates.low(i) <= Math.nextUp((float) rescorer.limit())) rescorer.add(candidates.row(i));
+            if (notScoredYet && candidates.low(i) <= Math.nextUp((float) rescorer.limit())) {
+                rescorer.add(candidates.row(i));
+            }
         }
         return rescorer.best();
     }

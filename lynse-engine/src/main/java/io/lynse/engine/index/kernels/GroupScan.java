@@ -1,6 +1,9 @@
 package io.lynse.engine.index.kernels;
 
-/** The first pass of one thread. Scans groups of rows against all queries and keeps the surviving rows as {@link Candidates}. */
+/**
+ * The first pass of one thread. Scans groups of rows against all queries and keeps the surviving
+ * rows as {@link Candidates}.
+ */
 final class GroupScan {
 
     private final QuantizedVectors quantized;
@@ -13,9 +16,15 @@ final class GroupScan {
 
     /**
      * @param codes the quantized form of each query
-     * @param tiles the queries in tiles of four, from {@link #tiles}. Any remaining queries are scanned individually.
+     * @param tiles the queries in tiles of four, from {@link #tiles}. Any remaining queries are
+     *     scanned individually.
      */
-    GroupScan(QuantizedVectors quantized, ScanOptions options, QueryCodes[] codes, short[][] tiles, float[][] queries) {
+    GroupScan(
+            QuantizedVectors quantized,
+            ScanOptions options,
+            QueryCodes[] codes,
+            short[][] tiles,
+            float[][] queries) {
         this.quantized = quantized;
         this.options = options;
         this.codes = new short[codes.length][];
@@ -32,12 +41,17 @@ final class GroupScan {
         dots = new int[DotKernels.TILE * Lanes.GROUP_ROWS];
     }
 
-    /** Packs the queries into tiles of four. A remainder of three also gets a tile, but a remainder of one or two does not. */
+    /**
+     * Packs the queries into tiles of four. A remainder of three also gets a tile, but a remainder
+     * of one or two does not.
+     */
     static short[][] tiles(QueryCodes[] queries) {
         var codes = new short[queries.length][];
         for (int i = 0; i < queries.length; i++) codes[i] = queries[i].codes();
         var tiles = new short[(queries.length + 1) / DotKernels.TILE][];
-        for (int i = 0; i < tiles.length; i++) tiles[i] = DotKernels.interleave(codes, i * DotKernels.TILE);
+        for (int i = 0; i < tiles.length; i++) {
+            tiles[i] = DotKernels.interleave(codes, i * DotKernels.TILE);
+        }
         return tiles;
     }
 
@@ -52,7 +66,9 @@ final class GroupScan {
                 DotKernels.dotFour(quantized.memory(), offset, tiles[tile], dots, 0);
                 int first = tile * DotKernels.TILE;
                 int count = Math.min(DotKernels.TILE, codes.length - first);
-                for (int i = 0; i < count; i++) collectGroup(first + i, group, i * Lanes.GROUP_ROWS);
+                for (int i = 0; i < count; i++) {
+                    collectGroup(first + i, group, i * Lanes.GROUP_ROWS);
+                }
             }
             for (int query = tiles.length * DotKernels.TILE; query < codes.length; query++) {
                 DotKernels.dotOne(quantized.memory(), offset, codes[query], dots, 0);
@@ -70,7 +86,9 @@ final class GroupScan {
         while (survivors != 0) {
             int row = Long.numberOfTrailingZeros(survivors);
             survivors &= survivors - 1;
-            if (options.accept().accepts(first + row)) collectRow(query, first, row, dots[from + row], statistics);
+            if (options.accept().accepts(first + row)) {
+                collectRow(query, first, row, dots[from + row], statistics);
+            }
         }
     }
 

@@ -1,15 +1,21 @@
 package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.StoredElements;
-import java.lang.foreign.MemorySegment;
+
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
+import java.lang.foreign.MemorySegment;
+
 /**
- * The scan kernel for float16 rows. The Vector API has no float16 type, so four rows at a time are converted into a buffer that stays in the L1 cache. All queries then run over that buffer, so each row is converted only once.
+ * The scan kernel for float16 rows. The Vector API has no float16 type, so four rows at a time are
+ * converted into a buffer that stays in the L1 cache. All queries then run over that buffer, so
+ * each row is converted only once.
  *
- * <p>On 16,384 x 384, one query takes 0.83 ms of CPU time. In the same run, float32 rows took 2.1 ms, conversion by shifts inside the product loop 0.97 ms, vectorized conversion into off-heap memory 1.35 ms, and scalar conversion 4.6 ms.
+ * <p>On 16,384 x 384, one query takes 0.83 ms of CPU time. In the same run, float32 rows took 2.1
+ * ms, conversion by shifts inside the product loop 0.97 ms, vectorized conversion into off-heap
+ * memory 1.35 ms, and scalar conversion 4.6 ms.
  */
 final class HalfKernel implements ScanKernel {
 
@@ -22,7 +28,8 @@ final class HalfKernel implements ScanKernel {
     private float[] tile = {};
 
     @Override
-    public void innerProducts(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void innerProducts(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         for (int r = 0; r < count; r += ROWS) {
             int tileRows = widen(rows, from, r, count, queries);
             for (int q = 0; q < queries.length; q++) {
@@ -33,7 +40,8 @@ final class HalfKernel implements ScanKernel {
     }
 
     @Override
-    public void squaredDistances(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void squaredDistances(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         for (int r = 0; r < count; r += ROWS) {
             int tileRows = widen(rows, from, r, count, queries);
             for (int q = 0; q < queries.length; q++) {
@@ -43,7 +51,10 @@ final class HalfKernel implements ScanKernel {
         }
     }
 
-    /** Converts up to four rows into the tile and returns their number. Unused rows of the tile keep their old contents. */
+    /**
+     * Converts up to four rows into the tile and returns their number. Unused rows of the tile keep
+     * their old contents.
+     */
     private int widen(MemorySegment rows, long from, int r, int count, float[][] queries) {
         if (queries.length == 0) return 0;
         int dimension = queries[0].length;
@@ -52,7 +63,12 @@ final class HalfKernel implements ScanKernel {
             halves = new short[ROWS * dimension];
             tile = new float[ROWS * dimension];
         }
-        StoredElements.readHalves(rows, from + (long) r * dimension * Short.BYTES, halves, tile, tileRows * dimension);
+        StoredElements.readHalves(
+                rows,
+                from + (long) r * dimension * Short.BYTES,
+                halves,
+                tile,
+                tileRows * dimension);
         return tileRows;
     }
 
@@ -71,9 +87,15 @@ final class HalfKernel implements ScanKernel {
             d = MultiplyAdd.of(FloatVector.fromArray(SPECIES, tile, i + 3 * dimension), x, d);
         }
         sums[0] = a.reduceLanes(VectorOperators.ADD) + productTail(tile, 0, query, vectorBound);
-        sums[1] = b.reduceLanes(VectorOperators.ADD) + productTail(tile, dimension, query, vectorBound);
-        sums[2] = c.reduceLanes(VectorOperators.ADD) + productTail(tile, 2 * dimension, query, vectorBound);
-        sums[3] = d.reduceLanes(VectorOperators.ADD) + productTail(tile, 3 * dimension, query, vectorBound);
+        sums[1] =
+                b.reduceLanes(VectorOperators.ADD)
+                        + productTail(tile, dimension, query, vectorBound);
+        sums[2] =
+                c.reduceLanes(VectorOperators.ADD)
+                        + productTail(tile, 2 * dimension, query, vectorBound);
+        sums[3] =
+                d.reduceLanes(VectorOperators.ADD)
+                        + productTail(tile, 3 * dimension, query, vectorBound);
     }
 
     private static float productTail(float[] tile, int row, float[] query, int from) {
@@ -97,9 +119,15 @@ final class HalfKernel implements ScanKernel {
             d = addSquare(FloatVector.fromArray(SPECIES, tile, i + 3 * dimension), x, d);
         }
         sums[0] = a.reduceLanes(VectorOperators.ADD) + squareTail(tile, 0, query, vectorBound);
-        sums[1] = b.reduceLanes(VectorOperators.ADD) + squareTail(tile, dimension, query, vectorBound);
-        sums[2] = c.reduceLanes(VectorOperators.ADD) + squareTail(tile, 2 * dimension, query, vectorBound);
-        sums[3] = d.reduceLanes(VectorOperators.ADD) + squareTail(tile, 3 * dimension, query, vectorBound);
+        sums[1] =
+                b.reduceLanes(VectorOperators.ADD)
+                        + squareTail(tile, dimension, query, vectorBound);
+        sums[2] =
+                c.reduceLanes(VectorOperators.ADD)
+                        + squareTail(tile, 2 * dimension, query, vectorBound);
+        sums[3] =
+                d.reduceLanes(VectorOperators.ADD)
+                        + squareTail(tile, 3 * dimension, query, vectorBound);
     }
 
     private static FloatVector addSquare(FloatVector row, FloatVector query, FloatVector sum) {

@@ -23,8 +23,14 @@ final class InnerProductBound extends ScoreBound {
         long reachable = 0;
         for (int i = 0; i < Lanes.GROUP_ROWS; i += Lanes.DOUBLES.length()) {
             long offset = statistics + (long) i * Float.BYTES;
-            DoubleVector estimate = ints(dots, from + i).mul(floats(offset + QuantizedVectors.SCALE)).mul(query.scale());
-            DoubleVector error = floats(offset + QuantizedVectors.ERROR).mul(query.length()).add(floats(offset + QuantizedVectors.LENGTH).mul(query.error()));
+            DoubleVector estimate =
+                    ints(dots, from + i)
+                            .mul(floats(offset + QuantizedVectors.SCALE))
+                            .mul(query.scale());
+            DoubleVector error =
+                    floats(offset + QuantizedVectors.ERROR)
+                            .mul(query.length())
+                            .add(floats(offset + QuantizedVectors.LENGTH).mul(query.error()));
             reachable |= estimate.add(error).compare(VectorOperators.GE, threshold).toLong() << i;
         }
         return reachable;
@@ -32,8 +38,12 @@ final class InnerProductBound extends ScoreBound {
 
     @Override
     void computeBounds(int dot, long statistics, int row) {
-        double estimate = query.shift() + query.scale() * statistic(statistics, QuantizedVectors.SCALE, row) * dot;
-        double error = statistic(statistics, QuantizedVectors.ERROR, row) * query.length() + statistic(statistics, QuantizedVectors.LENGTH, row) * query.error();
+        double estimate =
+                query.shift()
+                        + query.scale() * statistic(statistics, QuantizedVectors.SCALE, row) * dot;
+        double error =
+                statistic(statistics, QuantizedVectors.ERROR, row) * query.length()
+                        + statistic(statistics, QuantizedVectors.LENGTH, row) * query.error();
         low = -(estimate + error);
         high = -(estimate - error);
     }

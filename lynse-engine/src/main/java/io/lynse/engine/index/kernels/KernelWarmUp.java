@@ -2,6 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -10,18 +11,29 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Gets all kernels JIT-compiled before the first search. Until then, Vector API code is boxed and runs 20 to 100 times slower. The warm-up repeats every kind of scan on random rows until the rounds stop getting faster or the time budget is spent. It runs once at startup, on any thread, while the compiler works in the background. */
+/**
+ * Gets all kernels JIT-compiled before the first search. Until then, Vector API code is boxed and
+ * runs 20 to 100 times slower. The warm-up repeats every kind of scan on random rows until the
+ * rounds stop getting faster or the time budget is spent. It runs once at startup, on any thread,
+ * while the compiler works in the background.
+ */
 public final class KernelWarmUp {
 
     /** Just above the limit for direct scoring, with a partial last group. */
     private static final int ROWS = 550;
 
-    /** The short dimension keeps the uncompiled rounds cheap. The long one is added later, and makes C2 discard its assumptions and recompile. */
+    /**
+     * The short dimension keeps the uncompiled rounds cheap. The long one is added later, and makes
+     * C2 discard its assumptions and recompile.
+     */
     private static final int SHORT_DIMENSION = 64;
 
     private static final int LONG_DIMENSION = 388;
 
-    /** The number of rounds that are compared with the preceding ones. A window must be long enough to contain a C2 compilation. */
+    /**
+     * The number of rounds that are compared with the preceding ones. A window must be long enough
+     * to contain a C2 compilation.
+     */
     private static final int WINDOW = 40;
 
     private static final double IMPROVEMENT_RATIO = 0.8;
@@ -32,14 +44,16 @@ public final class KernelWarmUp {
      * The result of a warm-up.
      *
      * @param rounds the number of rounds, at least 1
-     * @param settled whether the rounds stopped getting faster, which indicates that the kernels are compiled
+     * @param settled whether the rounds stopped getting faster, which indicates that the kernels
+     *     are compiled
      */
     public record Outcome(int rounds, Duration spent, boolean settled) {}
 
     /**
      * Runs the warm-up.
      *
-     * @param budget the time after which no new round starts. Compilation needs 2 to 3 CPU seconds, and can take several times longer on a busy machine.
+     * @param budget the time after which no new round starts. Compilation needs 2 to 3 CPU seconds,
+     *     and can take several times longer on a busy machine.
      * @param cancelled polled after each round for cancellation
      */
     public static Outcome run(Duration budget, BooleanSupplier cancelled) {
@@ -61,7 +75,9 @@ public final class KernelWarmUp {
                     fastestBefore = fastest;
                     fastest = Long.MAX_VALUE;
                 }
-                if (settled || now - startNanos >= budget.toNanos() || cancelled.getAsBoolean()) return new Outcome(rounds, Duration.ofNanos(now - startNanos), settled);
+                if (settled || now - startNanos >= budget.toNanos() || cancelled.getAsBoolean()) {
+                    return new Outcome(rounds, Duration.ofNanos(now - startNanos), settled);
+                }
             }
         }
     }
@@ -77,7 +93,13 @@ public final class KernelWarmUp {
             this.dimension = dimension;
             memory = arena.allocate((long) ROWS * dimension * Float.BYTES, Float.BYTES);
             for (int i = 0; i < ROWS; i++) {
-                MemorySegment.copy(vector(random), 0, memory, QuantizedVectors.FLOAT, (long) i * dimension * Float.BYTES, dimension);
+                MemorySegment.copy(
+                        vector(random),
+                        0,
+                        memory,
+                        QuantizedVectors.FLOAT,
+                        (long) i * dimension * Float.BYTES,
+                        dimension);
             }
             // One tile of four queries, and one single query.
             queries = Stream.generate(() -> vector(random)).limit(DotKernels.TILE + 1).toList();

@@ -1,16 +1,21 @@
 package io.lynse.engine.index.kernels;
 
-import java.nio.ByteOrder;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The SIMD vector shapes of this CPU. Each lane of a kernel is a row, so one vector of shorts holds one product for each row of a group. */
+import java.nio.ByteOrder;
+
+/**
+ * The SIMD vector shapes of this CPU. Each lane of a kernel is a row, so one vector of shorts holds
+ * one product for each row of a group.
+ */
 final class Lanes {
 
     static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** 512 bits with AVX-512, 256 with AVX2, and 128 with NEON. */
-    private static final VectorShape FULL = VectorShape.forBitSize(Math.min(512, VectorShape.preferredShape().vectorBitSize()));
+    private static final VectorShape FULL =
+            VectorShape.forBitSize(Math.min(512, VectorShape.preferredShape().vectorBitSize()));
 
     private static final VectorShape HALF = VectorShape.forBitSize(FULL.vectorBitSize() / 2);
 

@@ -2,15 +2,17 @@ package io.lynse.engine.index.kernels;
 
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
+
 import org.apache.lucene.util.Constants;
 
 /**
- * Computes {@code a * b + c}, with a fused multiply-add (FMA) only if the CPU has a fast one. Without the instruction
- * the JDK emulates FMA lane by lane, which makes a scan about 50 times slower. Kernels must not call {@code fma}
- * directly.
+ * Computes {@code a * b + c}, with a fused multiply-add (FMA) only if the CPU has a fast one.
+ * Without the instruction the JDK emulates FMA lane by lane, which makes a scan about 50 times
+ * slower. Kernels must not call {@code fma} directly.
  *
- * <p>The two forms round differently. {@link ScanKernel#errorBound} and {@link QuantizedVectors#slack} allow for a rounded
- * product and a rounded sum, so they hold for both, and search results are the same on every CPU.
+ * <p>The two forms round differently. {@link ScanKernel#errorBound} and {@link
+ * QuantizedVectors#slack} allow for a rounded product and a rounded sum, so they hold for both, and
+ * search results are the same on every CPU.
  */
 final class MultiplyAdd {
 

@@ -2,10 +2,15 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.StoredElements;
 import io.lynse.model.ElementType;
-import java.lang.foreign.MemorySegment;
+
 import org.apache.lucene.util.VectorUtil;
 
-/** The fallback kernel. It calls Lucene's pairwise functions, which use the Vector API if its module is available and scalar loops otherwise. */
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The fallback kernel. It calls Lucene's pairwise functions, which use the Vector API if its module
+ * is available and scalar loops otherwise.
+ */
 final class PlainKernel implements ScanKernel {
 
     private final ElementType elements;
@@ -19,16 +24,24 @@ final class PlainKernel implements ScanKernel {
     }
 
     @Override
-    public void innerProducts(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void innerProducts(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         applyToAllPairs(rows, from, count, queries, out, VectorUtil::dotProduct);
     }
 
     @Override
-    public void squaredDistances(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void squaredDistances(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         applyToAllPairs(rows, from, count, queries, out, VectorUtil::squareDistance);
     }
 
-    private void applyToAllPairs(MemorySegment rows, long from, int count, float[][] queries, float[][] out, Operation operation) {
+    private void applyToAllPairs(
+            MemorySegment rows,
+            long from,
+            int count,
+            float[][] queries,
+            float[][] out,
+            Operation operation) {
         if (queries.length == 0) return;
         var row = new float[queries[0].length];
         long rowBytes = (long) row.length * elements.bytes();

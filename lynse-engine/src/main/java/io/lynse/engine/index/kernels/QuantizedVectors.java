@@ -8,11 +8,19 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /**
- * The vectors of a segment, quantized to one byte per component, with the quantization error of each row.
+ * The vectors of a segment, quantized to one byte per component, with the quantization error of
+ * each row.
  *
- * <p>A row x is stored relative to the segment's mean: {@code x - mean = scale * codes + loss}, with codes from -127 to 127. Subtracting the mean costs nothing during a scan, and it preserves precision for data that is far from the origin. The mean is estimated from a sample, because any offset gives correct results.
+ * <p>A row x is stored relative to the segment's mean: {@code x - mean = scale * codes + loss},
+ * with codes from -127 to 127. Subtracting the mean costs nothing during a scan, and it preserves
+ * precision for data that is far from the origin. The mean is estimated from a sample, because any
+ * offset gives correct results.
  *
- * <p>Rows are stored in groups of G rows, where G is the number of lanes in a vector of shorts ({@link Lanes#GROUP_ROWS}). Each group is transposed: it stores one component of all its rows, then the next component. A kernel therefore never adds across lanes, the dimension need not be padded to the vector length, and a group is read sequentially. With the dimension zero-padded to a multiple of 4, a group has this layout:
+ * <p>Rows are stored in groups of G rows, where G is the number of lanes in a vector of shorts
+ * ({@link Lanes#GROUP_ROWS}). Each group is transposed: it stores one component of all its rows,
+ * then the next component. A kernel therefore never adds across lanes, the dimension need not be
+ * padded to the vector length, and a group is read sequentially. With the dimension zero-padded to
+ * a multiple of 4, a group has this layout:
  *
  * <pre>
  * 0           codes     dimension x G bytes; row r is in lane 2r if r is below G/2, else 2r-G+1 (see DotKernels)
@@ -22,7 +30,9 @@ import java.util.function.BooleanSupplier;
  *             squares   G ints     sum of the squared codes
  *             norm      G doubles  norm of x
  * </pre>
- * The data exists only in memory and is rebuilt after each restart, so the layout may depend on the CPU.
+ *
+ * The data exists only in memory and is rebuilt after each restart, so the layout may depend on the
+ * CPU.
  */
 final class QuantizedVectors implements AutoCloseable {
 
@@ -61,7 +71,8 @@ final class QuantizedVectors implements AutoCloseable {
     }
 
     /**
-     * Quantizes a segment. Reads each row once, at about 0.4 us per row of 384 components after warm-up.
+     * Quantizes a segment. Reads each row once, at about 0.4 us per row of 384 components after
+     * warm-up.
      *
      * @param cancelled polled periodically for cancellation
      * @throws CancellationException if {@code stop} returns true
@@ -78,12 +89,18 @@ final class QuantizedVectors implements AutoCloseable {
         }
     }
 
-    /** Pads the dimension to a multiple of four, because the kernels read four components at a time. */
+    /**
+     * Pads the dimension to a multiple of four, because the kernels read four components at a time.
+     */
     static int paddedDimension(int dimension) {
         return (dimension + 3) & ~3;
     }
 
-    /** Returns a bound on the rounding error of a double-precision sum and the operations around it, relative to the vector norms. The three sums of a cosine need {@code 3 n 2^-53}, and the rest is a margin for other operations. */
+    /**
+     * Returns a bound on the rounding error of a double-precision sum and the operations around it,
+     * relative to the vector norms. The three sums of a cosine need {@code 3 n 2^-53}, and the rest
+     * is a margin for other operations.
+     */
     static double slack(int dimension) {
         return (4.0 * dimension + 64) * 0x1p-52;
     }
@@ -128,7 +145,8 @@ final class QuantizedVectors implements AutoCloseable {
     }
 
     private static long groupBytes(int dimension) {
-        return (long) Lanes.GROUP_ROWS * (paddedDimension(dimension) + 3 * Float.BYTES + Integer.BYTES + Double.BYTES);
+        return (long) Lanes.GROUP_ROWS
+                * (paddedDimension(dimension) + 3 * Float.BYTES + Integer.BYTES + Double.BYTES);
     }
 
     private static float[] sampledMean(SegmentVectors vectors) {
@@ -149,7 +167,9 @@ final class QuantizedVectors implements AutoCloseable {
         var quantizer = new RowQuantizer(mean);
         var codes = new byte[paddedDimension(dimension) * Lanes.GROUP_ROWS];
         for (int group = 0; group < groups(); group++) {
-            if (group % GROUPS_PER_CANCEL_CHECK == 0 && cancelled.getAsBoolean()) throw new CancellationException("quantization was cancelled");
+            if (group % GROUPS_PER_CANCEL_CHECK == 0 && cancelled.getAsBoolean()) {
+                throw new CancellationException("quantization was cancelled");
+            }
             int first = group * Lanes.GROUP_ROWS;
             int count = Math.min(Lanes.GROUP_ROWS, rows - first);
             // The rows that pad the last group must stay zero.
@@ -160,7 +180,8 @@ final class QuantizedVectors implements AutoCloseable {
                 quantizer.scatter(codes, lane(i));
                 writeStatistics(quantizer, statisticsOffset(group), i);
             }
-            MemorySegment.copy(codes, 0, memory, ValueLayout.JAVA_BYTE, groupOffset(group), codes.length);
+            MemorySegment.copy(
+                    codes, 0, memory, ValueLayout.JAVA_BYTE, groupOffset(group), codes.length);
         }
     }
 

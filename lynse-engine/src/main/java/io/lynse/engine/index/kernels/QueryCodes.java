@@ -3,7 +3,9 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.index.Metric;
 
 /**
- * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}, with codes from -63 to 63. For L2, v is the query minus the segment's mean. Otherwise, v is the query itself.
+ * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}, with
+ * codes from -63 to 63. For L2, v is the query minus the segment's mean. Otherwise, v is the query
+ * itself.
  *
  * @param codes the codes, padded like those of the rows
  * @param scale the value of one code step
@@ -12,7 +14,8 @@ import io.lynse.model.index.Metric;
  * @param length the norm of v, rounded up and positive
  * @param shift the inner product of the mean and the query
  */
-record QueryCodes(short[] codes, double scale, double squares, double error, double length, double shift) {
+record QueryCodes(
+        short[] codes, double scale, double squares, double error, double length, double shift) {
 
     static QueryCodes of(float[] query, QuantizedVectors quantized, Metric metric) {
         int dimension = query.length;
@@ -38,10 +41,17 @@ record QueryCodes(short[] codes, double scale, double squares, double error, dou
             lengthSquares += precise[i] * precise[i];
         }
         double slack = QuantizedVectors.slack(dimension);
-        double norms = Math.sqrt(ExactScore.dot(query, query)) + Math.sqrt(ExactScore.dot(mean, mean));
+        double norms =
+                Math.sqrt(ExactScore.dot(query, query)) + Math.sqrt(ExactScore.dot(mean, mean));
         // Keep these positive. They may be multiplied by infinity, and 0 times infinity is NaN.
         double error = Math.sqrt(lossSquares) * (1 + slack) + slack * norms + Double.MIN_NORMAL;
         double length = Math.sqrt(lengthSquares) * (1 + slack) + Double.MIN_NORMAL;
-        return new QueryCodes(codes, scale, scale * scale * codeSquares, error, length, ExactScore.dot(mean, query));
+        return new QueryCodes(
+                codes,
+                scale,
+                scale * scale * codeSquares,
+                error,
+                length,
+                ExactScore.dot(mean, query));
     }
 }

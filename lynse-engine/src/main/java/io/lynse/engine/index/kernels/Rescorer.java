@@ -3,7 +3,12 @@ package io.lynse.engine.index.kernels;
 import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
 
-/** Computes exact scores of selected rows for one query. The additions for one row form a dependency chain that must not be reordered (see {@link ExactScore}), so four rows are scored at a time to keep the CPU's adders busy. Rows are first copied to the heap, so that the loops see only one kind of memory and are compiled once. */
+/**
+ * Computes exact scores of selected rows for one query. The additions for one row form a dependency
+ * chain that must not be reordered (see {@link ExactScore}), so four rows are scored at a time to
+ * keep the CPU's adders busy. Rows are first copied to the heap, so that the loops see only one
+ * kind of memory and are compiled once.
+ */
 final class Rescorer {
 
     private static final int BLOCK = 4;
@@ -53,7 +58,10 @@ final class Rescorer {
             default -> dots(query, a, b, c, d, sums);
         }
         for (int i = 0; i < count; i++) {
-            double score = metric == Metric.COSINE ? Distances.cosineDistance(sums[i], querySquares, squares[i]) : sums[i];
+            double score =
+                    metric == Metric.COSINE
+                            ? Distances.cosineDistance(sums[i], querySquares, squares[i])
+                            : sums[i];
             float key = ExactScore.distanceKey(metric, (float) score);
             if (key <= maxKey) best.offer(key, pending[i]);
         }
@@ -70,7 +78,8 @@ final class Rescorer {
         return best.drain(metric);
     }
 
-    private static void dots(float[] query, float[] a, float[] b, float[] c, float[] d, double[] sums) {
+    private static void dots(
+            float[] query, float[] a, float[] b, float[] c, float[] d, double[] sums) {
         pairOfDots(query, a, query, b, sums, 0);
         pairOfDots(query, c, query, d, sums, 2);
     }
@@ -80,8 +89,12 @@ final class Rescorer {
         pairOfDots(c, c, d, d, sums, 2);
     }
 
-    /** Sums even and odd components separately, like {@link ExactScore#dot}. Two rows give four independent chains. */
-    private static void pairOfDots(float[] a, float[] x, float[] b, float[] y, double[] sums, int outOffset) {
+    /**
+     * Sums even and odd components separately, like {@link ExactScore#dot}. Two rows give four
+     * independent chains.
+     */
+    private static void pairOfDots(
+            float[] a, float[] x, float[] b, float[] y, double[] sums, int outOffset) {
         double evenX = 0;
         double oddX = 0;
         double evenY = 0;
@@ -101,7 +114,8 @@ final class Rescorer {
         sums[outOffset + 1] = evenY + oddY;
     }
 
-    private static void distances(float[] query, float[] a, float[] b, float[] c, float[] d, double[] sums) {
+    private static void distances(
+            float[] query, float[] a, float[] b, float[] c, float[] d, double[] sums) {
         double sumA = 0;
         double sumB = 0;
         double sumC = 0;

@@ -1,15 +1,21 @@
 package io.lynse.engine.index.kernels;
 
-import java.util.Arrays;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 
-/** Quantizes one row at a time. The codes are computed in float arithmetic and may be imprecise. That is safe, because the actual error is measured against the row in double precision. */
+import java.util.Arrays;
+
+/**
+ * Quantizes one row at a time. The codes are computed in float arithmetic and may be imprecise.
+ * That is safe, because the actual error is measured against the row in double precision.
+ */
 final class RowQuantizer {
 
-    /** Adding and then subtracting this constant rounds a float below 2^22 to the nearest integer. */
+    /**
+     * Adding and then subtracting this constant rounds a float below 2^22 to the nearest integer.
+     */
     private static final float ROUND = 0x1.8p23f;
 
     private final int dimension;
@@ -57,7 +63,9 @@ final class RowQuantizer {
 
     /** Writes the codes to every {@link Lanes#GROUP_ROWS}-th byte. */
     void scatter(byte[] target, int lane) {
-        for (int i = 0, offset = lane; i < dimension; i++, offset += Lanes.GROUP_ROWS) target[offset] = (byte) codes[i];
+        for (int i = 0, offset = lane; i < dimension; i++, offset += Lanes.GROUP_ROWS) {
+            target[offset] = (byte) codes[i];
+        }
     }
 
     float scale() {
@@ -91,7 +99,13 @@ final class RowQuantizer {
     private int encode(float inverse) {
         IntVector sum = IntVector.zero(Lanes.INTS);
         for (int i = 0; i < row.length; i += Lanes.FLOATS.length()) {
-            FloatVector rounded = subtractMean(i).mul(inverse).max(-QuantizedVectors.CODE_MAX).min(QuantizedVectors.CODE_MAX).add(ROUND).sub(ROUND);
+            FloatVector rounded =
+                    subtractMean(i)
+                            .mul(inverse)
+                            .max(-QuantizedVectors.CODE_MAX)
+                            .min(QuantizedVectors.CODE_MAX)
+                            .add(ROUND)
+                            .sub(ROUND);
             IntVector code = (IntVector) rounded.convert(VectorOperators.F2I, 0);
             code.intoArray(codes, i);
             sum = sum.add(code.mul(code));
@@ -101,7 +115,8 @@ final class RowQuantizer {
 
     /** Subtracts the mean. The result can be infinite if both values are huge, but is never NaN. */
     private FloatVector subtractMean(int offset) {
-        return FloatVector.fromArray(Lanes.FLOATS, row, offset).sub(FloatVector.fromArray(Lanes.FLOATS, mean, offset));
+        return FloatVector.fromArray(Lanes.FLOATS, row, offset)
+                .sub(FloatVector.fromArray(Lanes.FLOATS, mean, offset));
     }
 
     private void measureError() {
@@ -109,8 +124,14 @@ final class RowQuantizer {
         DoubleVector normSquares = loss;
         DoubleVector step = DoubleVector.broadcast(Lanes.DOUBLES, -scale);
         for (int i = 0; i < row.length; i += Lanes.DOUBLES.length()) {
-            var x = (DoubleVector) FloatVector.fromArray(Lanes.HALF_FLOATS, row, i).convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
-            var code = (DoubleVector) IntVector.fromArray(Lanes.HALF_INTS, codes, i).convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
+            var x =
+                    (DoubleVector)
+                            FloatVector.fromArray(Lanes.HALF_FLOATS, row, i)
+                                    .convertShape(VectorOperators.F2D, Lanes.DOUBLES, 0);
+            var code =
+                    (DoubleVector)
+                            IntVector.fromArray(Lanes.HALF_INTS, codes, i)
+                                    .convertShape(VectorOperators.I2D, Lanes.DOUBLES, 0);
             DoubleVector centered = x.sub(DoubleVector.fromArray(Lanes.DOUBLES, preciseMean, i));
             DoubleVector residual = MultiplyAdd.of(code, step, centered);
             loss = MultiplyAdd.of(residual, residual, loss);

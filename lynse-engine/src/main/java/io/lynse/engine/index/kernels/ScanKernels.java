@@ -2,7 +2,10 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.model.ElementType;
 
-/** The available kernel implementations. The constants are thread-safe, but the kernels that they create are not. */
+/**
+ * The available kernel implementations. The constants are thread-safe, but the kernels that they
+ * create are not.
+ */
 public enum ScanKernels {
     /** Uses the JDK's Vector API. */
     SIMD {
@@ -24,7 +27,11 @@ public enum ScanKernels {
         return isVectorApiCompiled() ? SIMD : STOCK;
     }
 
-    /** Returns whether the Vector API module and the C2 compiler are both available. Without C2, every vector is boxed: a scan of 5,000 x 384 took 101 ms, compared with 2 to 4 ms for Lucene's functions. */
+    /**
+     * Returns whether the Vector API module and the C2 compiler are both available. Without C2,
+     * every vector is boxed: a scan of 5,000 x 384 took 101 ms, compared with 2 to 4 ms for
+     * Lucene's functions.
+     */
     static boolean isVectorApiCompiled() {
         boolean hasC2 = !System.getProperty("java.vm.info", "").contains("emulated-client");
         return hasC2 && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();

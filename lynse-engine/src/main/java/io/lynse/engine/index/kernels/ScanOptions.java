@@ -6,10 +6,12 @@ import io.lynse.model.index.Metric;
  * The parameters of one scan.
  *
  * @param metric inner product, squared L2 distance or cosine distance
- * @param k the maximum number of rows, at least 0. {@code Integer.MAX_VALUE} with a floor gives an unlimited range search.
+ * @param k the maximum number of rows, at least 0. {@code Integer.MAX_VALUE} with a floor gives an
+ *     unlimited range search.
  * @param ties orders rows with equal scores, including at the k-th position
  */
-public record ScanOptions(Metric metric, int k, AcceptRows accept, ScoreFloor floor, TieOrder ties) {
+public record ScanOptions(
+        Metric metric, int k, AcceptRows accept, ScoreFloor floor, TieOrder ties) {
 
     public ScanOptions {
         if (!supports(metric)) throw new IllegalArgumentException("no kernel for metric " + metric);

@@ -3,7 +3,9 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.index.Metric;
 
 /**
- * The worst acceptable score, inclusive, in the metric's own direction. It comes from a range search, or from the best k rows of the segments searched so far. Rows beyond it are pruned at almost no cost.
+ * The worst acceptable score, inclusive, in the metric's own direction. It comes from a range
+ * search, or from the best k rows of the segments searched so far. Rows beyond it are pruned at
+ * almost no cost.
  *
  * @param score the worst acceptable score, or NaN to accept any score
  */

@@ -11,7 +11,9 @@ public record SegmentHits(int[] rows, float[] scores) {
     public static final SegmentHits NONE = new SegmentHits(new int[0], new float[0]);
 
     public SegmentHits {
-        if (rows.length != scores.length) throw new IllegalArgumentException(rows.length + " rows, " + scores.length + " scores");
+        if (rows.length != scores.length) {
+            throw new IllegalArgumentException(rows.length + " rows, " + scores.length + " scores");
+        }
     }
 
     public int size() {

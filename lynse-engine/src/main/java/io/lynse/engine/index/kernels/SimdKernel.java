@@ -1,36 +1,56 @@
 package io.lynse.engine.index.kernels;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The Vector API kernel for float32 rows. It processes tiles of four rows by two queries, with one accumulator per pair. Eight accumulators hide the multiply-add latency and, with the operands, still fit in sixteen registers. Keep the methods small: unless the compiler inlines each into one loop, the vectors are boxed and the scan is 20 to 100 times slower. */
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/**
+ * The Vector API kernel for float32 rows. It processes tiles of four rows by two queries, with one
+ * accumulator per pair. Eight accumulators hide the multiply-add latency and, with the operands,
+ * still fit in sixteen registers. Keep the methods small: unless the compiler inlines each into one
+ * loop, the vectors are boxed and the scan is 20 to 100 times slower.
+ */
 final class SimdKernel implements ScanKernel {
 
     private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
     private static final int LANES = SPECIES.length();
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
-    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(LITTLE);
+    private static final ValueLayout.OfFloat FLOAT =
+            ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(LITTLE);
     private static final int ROWS = 4;
 
     @Override
-    public void innerProducts(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void innerProducts(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         int q = 0;
-        for (; q + 1 < queries.length; q += 2) dotPair(rows, from, count, queries[q], queries[q + 1], out[q], out[q + 1]);
+        for (; q + 1 < queries.length; q += 2) {
+            dotPair(rows, from, count, queries[q], queries[q + 1], out[q], out[q + 1]);
+        }
         if (q < queries.length) dotOne(rows, from, count, queries[q], out[q]);
     }
 
     @Override
-    public void squaredDistances(MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
+    public void squaredDistances(
+            MemorySegment rows, long from, int count, float[][] queries, float[][] out) {
         int q = 0;
-        for (; q + 1 < queries.length; q += 2) squarePair(rows, from, count, queries[q], queries[q + 1], out[q], out[q + 1]);
+        for (; q + 1 < queries.length; q += 2) {
+            squarePair(rows, from, count, queries[q], queries[q + 1], out[q], out[q + 1]);
+        }
         if (q < queries.length) squareOne(rows, from, count, queries[q], out[q]);
     }
 
-    private static void dotPair(MemorySegment rows, long from, int count, float[] p, float[] q, float[] outP, float[] outQ) {
+    private static void dotPair(
+            MemorySegment rows,
+            long from,
+            int count,
+            float[] p,
+            float[] q,
+            float[] outP,
+            float[] outQ) {
         long rowBytes = (long) p.length * Float.BYTES;
         int r = 0;
         for (; r + ROWS <= count; r += ROWS) dot4x2(rows, from + r * rowBytes, p, q, outP, outQ, r);
@@ -40,31 +60,49 @@ final class SimdKernel implements ScanKernel {
         }
     }
 
-    private static void dotOne(MemorySegment rows, long from, int count, float[] query, float[] out) {
+    private static void dotOne(
+            MemorySegment rows, long from, int count, float[] query, float[] out) {
         long rowBytes = (long) query.length * Float.BYTES;
         int r = 0;
         for (; r + ROWS <= count; r += ROWS) dot4x1(rows, from + r * rowBytes, query, out, r);
         for (; r < count; r++) out[r] = dot(rows, from + r * rowBytes, query);
     }
 
-    private static void squarePair(MemorySegment rows, long from, int count, float[] p, float[] q, float[] outP, float[] outQ) {
+    private static void squarePair(
+            MemorySegment rows,
+            long from,
+            int count,
+            float[] p,
+            float[] q,
+            float[] outP,
+            float[] outQ) {
         long rowBytes = (long) p.length * Float.BYTES;
         int r = 0;
-        for (; r + ROWS <= count; r += ROWS) square4x2(rows, from + r * rowBytes, p, q, outP, outQ, r);
+        for (; r + ROWS <= count; r += ROWS) {
+            square4x2(rows, from + r * rowBytes, p, q, outP, outQ, r);
+        }
         for (; r < count; r++) {
             outP[r] = square(rows, from + r * rowBytes, p);
             outQ[r] = square(rows, from + r * rowBytes, q);
         }
     }
 
-    private static void squareOne(MemorySegment rows, long from, int count, float[] query, float[] out) {
+    private static void squareOne(
+            MemorySegment rows, long from, int count, float[] query, float[] out) {
         long rowBytes = (long) query.length * Float.BYTES;
         int r = 0;
         for (; r + ROWS <= count; r += ROWS) square4x1(rows, from + r * rowBytes, query, out, r);
         for (; r < count; r++) out[r] = square(rows, from + r * rowBytes, query);
     }
 
-    private static void dot4x2(MemorySegment rows, long offset, float[] p, float[] q, float[] outP, float[] outQ, int r) {
+    private static void dot4x2(
+            MemorySegment rows,
+            long offset,
+            float[] p,
+            float[] q,
+            float[] outP,
+            float[] outQ,
+            int r) {
         int dimension = p.length;
         int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
@@ -94,13 +132,25 @@ final class SimdKernel implements ScanKernel {
             q3 = MultiplyAdd.of(row, y, q3);
         }
         outP[r] = p0.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, p, vectorBound);
-        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, p, vectorBound);
-        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, p, vectorBound);
-        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, p, vectorBound);
+        outP[r + 1] =
+                p1.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + rowBytes, p, vectorBound);
+        outP[r + 2] =
+                p2.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 2 * rowBytes, p, vectorBound);
+        outP[r + 3] =
+                p3.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 3 * rowBytes, p, vectorBound);
         outQ[r] = q0.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, q, vectorBound);
-        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, q, vectorBound);
-        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, q, vectorBound);
-        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, q, vectorBound);
+        outQ[r + 1] =
+                q1.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + rowBytes, q, vectorBound);
+        outQ[r + 2] =
+                q2.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 2 * rowBytes, q, vectorBound);
+        outQ[r + 3] =
+                q3.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 3 * rowBytes, q, vectorBound);
     }
 
     private static void dot4x1(MemorySegment rows, long offset, float[] query, float[] out, int r) {
@@ -114,22 +164,47 @@ final class SimdKernel implements ScanKernel {
         for (int i = 0; i < vectorBound; i += LANES) {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
             long byteOffset = offset + (long) i * Float.BYTES;
-            a = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE), x, a);
-            b = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE), x, b);
-            c = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE), x, c);
-            d = MultiplyAdd.of(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE), x, d);
+            a =
+                    MultiplyAdd.of(
+                            FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE), x, a);
+            b =
+                    MultiplyAdd.of(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + rowBytes, LITTLE),
+                            x,
+                            b);
+            c =
+                    MultiplyAdd.of(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE),
+                            x,
+                            c);
+            d =
+                    MultiplyAdd.of(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE),
+                            x,
+                            d);
         }
         out[r] = a.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, query, vectorBound);
-        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + rowBytes, query, vectorBound);
-        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 2 * rowBytes, query, vectorBound);
-        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset + 3 * rowBytes, query, vectorBound);
+        out[r + 1] =
+                b.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + rowBytes, query, vectorBound);
+        out[r + 2] =
+                c.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 2 * rowBytes, query, vectorBound);
+        out[r + 3] =
+                d.reduceLanes(VectorOperators.ADD)
+                        + dotTail(rows, offset + 3 * rowBytes, query, vectorBound);
     }
 
     private static float dot(MemorySegment rows, long offset, float[] query) {
         int vectorBound = SPECIES.loopBound(query.length);
         FloatVector sum = FloatVector.zero(SPECIES);
         for (int i = 0; i < vectorBound; i += LANES) {
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
+            FloatVector row =
+                    FloatVector.fromMemorySegment(
+                            SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
             sum = MultiplyAdd.of(row, FloatVector.fromArray(SPECIES, query, i), sum);
         }
         return sum.reduceLanes(VectorOperators.ADD) + dotTail(rows, offset, query, vectorBound);
@@ -137,11 +212,20 @@ final class SimdKernel implements ScanKernel {
 
     private static float dotTail(MemorySegment rows, long offset, float[] query, int from) {
         float sum = 0;
-        for (int i = from; i < query.length; i++) sum += rows.get(FLOAT, offset + (long) i * Float.BYTES) * query[i];
+        for (int i = from; i < query.length; i++) {
+            sum += rows.get(FLOAT, offset + (long) i * Float.BYTES) * query[i];
+        }
         return sum;
     }
 
-    private static void square4x2(MemorySegment rows, long offset, float[] p, float[] q, float[] outP, float[] outQ, int r) {
+    private static void square4x2(
+            MemorySegment rows,
+            long offset,
+            float[] p,
+            float[] q,
+            float[] outP,
+            float[] outQ,
+            int r) {
         int dimension = p.length;
         int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
@@ -171,16 +255,29 @@ final class SimdKernel implements ScanKernel {
             q3 = addSquare(row, y, q3);
         }
         outP[r] = p0.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, p, vectorBound);
-        outP[r + 1] = p1.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, p, vectorBound);
-        outP[r + 2] = p2.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, p, vectorBound);
-        outP[r + 3] = p3.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, p, vectorBound);
+        outP[r + 1] =
+                p1.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + rowBytes, p, vectorBound);
+        outP[r + 2] =
+                p2.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 2 * rowBytes, p, vectorBound);
+        outP[r + 3] =
+                p3.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 3 * rowBytes, p, vectorBound);
         outQ[r] = q0.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, q, vectorBound);
-        outQ[r + 1] = q1.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, q, vectorBound);
-        outQ[r + 2] = q2.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, q, vectorBound);
-        outQ[r + 3] = q3.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, q, vectorBound);
+        outQ[r + 1] =
+                q1.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + rowBytes, q, vectorBound);
+        outQ[r + 2] =
+                q2.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 2 * rowBytes, q, vectorBound);
+        outQ[r + 3] =
+                q3.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 3 * rowBytes, q, vectorBound);
     }
 
-    private static void square4x1(MemorySegment rows, long offset, float[] query, float[] out, int r) {
+    private static void square4x1(
+            MemorySegment rows, long offset, float[] query, float[] out, int r) {
         int dimension = query.length;
         int vectorBound = SPECIES.loopBound(dimension);
         long rowBytes = (long) dimension * Float.BYTES;
@@ -192,21 +289,44 @@ final class SimdKernel implements ScanKernel {
             FloatVector x = FloatVector.fromArray(SPECIES, query, i);
             long byteOffset = offset + (long) i * Float.BYTES;
             a = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset, LITTLE), x, a);
-            b = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + rowBytes, LITTLE), x, b);
-            c = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE), x, c);
-            d = addSquare(FloatVector.fromMemorySegment(SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE), x, d);
+            b =
+                    addSquare(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + rowBytes, LITTLE),
+                            x,
+                            b);
+            c =
+                    addSquare(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + 2 * rowBytes, LITTLE),
+                            x,
+                            c);
+            d =
+                    addSquare(
+                            FloatVector.fromMemorySegment(
+                                    SPECIES, rows, byteOffset + 3 * rowBytes, LITTLE),
+                            x,
+                            d);
         }
         out[r] = a.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, query, vectorBound);
-        out[r + 1] = b.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + rowBytes, query, vectorBound);
-        out[r + 2] = c.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 2 * rowBytes, query, vectorBound);
-        out[r + 3] = d.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset + 3 * rowBytes, query, vectorBound);
+        out[r + 1] =
+                b.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + rowBytes, query, vectorBound);
+        out[r + 2] =
+                c.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 2 * rowBytes, query, vectorBound);
+        out[r + 3] =
+                d.reduceLanes(VectorOperators.ADD)
+                        + squareTail(rows, offset + 3 * rowBytes, query, vectorBound);
     }
 
     private static float square(MemorySegment rows, long offset, float[] query) {
         int vectorBound = SPECIES.loopBound(query.length);
         FloatVector sum = FloatVector.zero(SPECIES);
         for (int i = 0; i < vectorBound; i += LANES) {
-            FloatVector row = FloatVector.fromMemorySegment(SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
+            FloatVector row =
+                    FloatVector.fromMemorySegment(
+                            SPECIES, rows, offset + (long) i * Float.BYTES, LITTLE);
             sum = addSquare(row, FloatVector.fromArray(SPECIES, query, i), sum);
         }
         return sum.reduceLanes(VectorOperators.ADD) + squareTail(rows, offset, query, vectorBound);

@@ -7,7 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs a task on several threads, including the caller's. The task must distribute its own work, so that a thread that starts late finds nothing to do. The caller waits only for threads that have started, so a saturated executor can never block it. */
+/**
+ * Runs a task on several threads, including the caller's. The task must distribute its own work, so
+ * that a thread that starts late finds nothing to do. The caller waits only for threads that have
+ * started, so a saturated executor can never block it.
+ */
 final class Workers {
 
     private Workers() {}
@@ -57,8 +61,11 @@ final class Workers {
         }
 
         void cancelOrAwait() {
-            if (claimed.compareAndSet(false, true)) completion.complete(null);
-            else completion.exceptionally(failure -> null).join();
+            if (claimed.compareAndSet(false, true)) {
+                completion.complete(null);
+            } else {
+                completion.exceptionally(failure -> null).join();
+            }
         }
 
         void rethrow() {

@@ -5,13 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
-import java.util.stream.IntStream;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
@@ -36,30 +30,53 @@ import org.apache.lucene.store.Directory;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.junit.jupiter.api.Test;
 
-/** Compares graphs with those from Lucene's own writer, which links every row. Data from released versions contains such graphs. */
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * Compares graphs with those from Lucene's own writer, which links every row. Data from released
+ * versions contains such graphs.
+ */
 class GraphFilesIT {
 
     private static final GraphSpec SPEC = new GraphSpec(Metric.L2, 8, 32);
     private static final int ROWS = 1_500;
     private static final KnnVectorsFormat LYNSE =
-            VectorsFormat.forWriting(ElementType.FLOAT32, GraphBuilds.ofThisProcess(), new GraphBuildCounter());
+            VectorsFormat.forWriting(
+                    ElementType.FLOAT32, GraphBuilds.ofThisProcess(), new GraphBuildCounter());
 
     private final Random random = new Random(1);
 
     @Test
     void matchesLuceneGraphWithoutDuplicates() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
-        assertThat(links(merged(segment(LYNSE, rows)))).isEqualTo(links(segment(new LuceneWriterFormat(), rows)));
+        assertThat(links(merged(segment(LYNSE, rows))))
+                .isEqualTo(links(segment(new LuceneWriterFormat(), rows)));
     }
 
     @Test
     void readsGraphWithLinkedDuplicatesAndRebuildsItOnMerge() throws IOException {
         float[] repeated = vector();
-        List<float[]> rows = IntStream.range(0, ROWS).mapToObj(row -> row % 10 == 0 ? repeated : vector()).toList();
+        List<float[]> rows =
+                IntStream.range(0, ROWS)
+                        .mapToObj(row -> row % 10 == 0 ? repeated : vector())
+                        .toList();
         Directory stored = segment(new LuceneWriterFormat(), rows);
         try (DirectoryReader reader = DirectoryReader.open(stored)) {
             assertThat(graphReader(reader).duplicates().isEmpty()).isTrue();
-            assertThat(GraphSearch.candidates(reader.leaves().getFirst().reader(), rows.get(7), 64, 1, null, ROWS))
+            assertThat(
+                            GraphSearch.candidates(
+                                    reader.leaves().getFirst().reader(),
+                                    rows.get(7),
+                                    64,
+                                    1,
+                                    null,
+                                    ROWS))
                     .contains(7);
         }
         assertThat(links(merged(stored))).isEqualTo(links(merged(segment(LYNSE, rows))));
@@ -72,10 +89,13 @@ class GraphFilesIT {
     @Test
     void mergeReusesStoredGraph() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
-        // A build from scratch would insert the rows in the same order, so the stored graph gets a narrower beam.
+        // A build from scratch would insert the rows in the same order, so the stored graph gets a
+        // narrower beam.
         Directory stored = segment(new LuceneWriterFormat(4), rows);
         List<String> before = links(stored);
-        assertThat(links(merged(stored))).isEqualTo(before).isNotEqualTo(links(merged(segment(LYNSE, rows))));
+        assertThat(links(merged(stored)))
+                .isEqualTo(before)
+                .isNotEqualTo(links(merged(segment(LYNSE, rows))));
     }
 
     private float[] vector() {
@@ -84,28 +104,36 @@ class GraphFilesIT {
         return vector;
     }
 
-    private static Directory segment(KnnVectorsFormat format, List<float[]> rows) throws IOException {
+    private static Directory segment(KnnVectorsFormat format, List<float[]> rows)
+            throws IOException {
         var directory = new ByteBuffersDirectory();
-        try (var writer = new IndexWriter(directory, config(format).setMergePolicy(NoMergePolicy.INSTANCE))) {
-            for (float[] row : rows) writer.addDocument(List.of(new KnnFloatVectorField(RowDocument.VECTOR, row)));
+        try (var writer =
+                new IndexWriter(directory, config(format).setMergePolicy(NoMergePolicy.INSTANCE))) {
+            for (float[] row : rows) {
+                writer.addDocument(List.of(new KnnFloatVectorField(RowDocument.VECTOR, row)));
+            }
         }
         return directory;
     }
 
     /** Rewrites the directory's segment in a graph merge. */
     private static Directory merged(Directory directory) throws IOException {
-        var once = new FilterMergePolicy(NoMergePolicy.INSTANCE) {
-            private boolean proposed;
+        var once =
+                new FilterMergePolicy(NoMergePolicy.INSTANCE) {
+                    private boolean proposed;
 
-            @Override
-            public MergeSpecification findForcedMerges(
-                    SegmentInfos infos, int max, Map<SegmentCommitInfo, Boolean> segments, MergeContext context) {
-                var merges = new MergeSpecification();
-                if (!proposed) merges.add(new GraphMerge(infos.asList(), SPEC));
-                proposed = true;
-                return merges;
-            }
-        };
+                    @Override
+                    public MergeSpecification findForcedMerges(
+                            SegmentInfos infos,
+                            int max,
+                            Map<SegmentCommitInfo, Boolean> segments,
+                            MergeContext context) {
+                        var merges = new MergeSpecification();
+                        if (!proposed) merges.add(new GraphMerge(infos.asList(), SPEC));
+                        proposed = true;
+                        return merges;
+                    }
+                };
         try (var writer = new IndexWriter(directory, config(LYNSE).setMergePolicy(once))) {
             writer.forceMerge(1);
         }
@@ -113,13 +141,16 @@ class GraphFilesIT {
     }
 
     private static IndexWriterConfig config(KnnVectorsFormat format) {
-        var codec = new Lucene104Codec() {
-            @Override
-            public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
-                return format;
-            }
-        };
-        return new IndexWriterConfig().setCodec(codec).setMergeScheduler(new SerialMergeScheduler());
+        var codec =
+                new Lucene104Codec() {
+                    @Override
+                    public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
+                        return format;
+                    }
+                };
+        return new IndexWriterConfig()
+                .setCodec(codec)
+                .setMergeScheduler(new SerialMergeScheduler());
     }
 
     private static GraphReader graphReader(DirectoryReader reader) {
@@ -133,10 +164,13 @@ class GraphFilesIT {
             HnswGraph graph = graphReader(reader).graph();
             var links = new ArrayList<>(List.of("entry " + graph.entryNode()));
             for (int level = 0; level < graph.numLevels(); level++) {
-                for (HnswGraph.NodesIterator nodes = graph.getNodesOnLevel(level); nodes.hasNext(); ) {
+                for (HnswGraph.NodesIterator nodes = graph.getNodesOnLevel(level);
+                        nodes.hasNext(); ) {
                     int node = nodes.nextInt();
                     graph.seek(level, node);
-                    for (int to = graph.nextNeighbor(); to != DocIdSetIterator.NO_MORE_DOCS; to = graph.nextNeighbor()) {
+                    for (int to = graph.nextNeighbor();
+                            to != DocIdSetIterator.NO_MORE_DOCS;
+                            to = graph.nextNeighbor()) {
                         links.add(level + ": " + node + " -> " + to);
                     }
                 }
@@ -162,8 +196,10 @@ class GraphFilesIT {
         @Override
         public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
             SPEC.writeTo(state.segmentInfo);
-            FlatVectorsFormat flat = VectorsFormat.flat(ElementType.FLOAT32, SPEC.metric(), _ -> {});
-            return new Lucene99HnswVectorsWriter(state, SPEC.m(), beam, flat, flat.fieldsWriter(state), 1, null, 0);
+            FlatVectorsFormat flat =
+                    VectorsFormat.flat(ElementType.FLOAT32, SPEC.metric(), _ -> {});
+            return new Lucene99HnswVectorsWriter(
+                    state, SPEC.m(), beam, flat, flat.fieldsWriter(state), 1, null, 0);
         }
 
         @Override

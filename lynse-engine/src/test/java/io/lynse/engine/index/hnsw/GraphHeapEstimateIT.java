@@ -9,6 +9,11 @@ import io.lynse.engine.index.hnsw.IndexState.Phase;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Query;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +22,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the largest allowed graph in a small heap, a quarter of which is reserved to simulate requests, and checks that a larger graph is rejected. Running out of memory ends the child process. With m = 2, the neighbor lists are nearly full, so the estimate has little slack. */
+/**
+ * Builds the largest allowed graph in a small heap, a quarter of which is reserved to simulate
+ * requests, and checks that a larger graph is rejected. Running out of memory ends the child
+ * process. With m = 2, the neighbor lists are nearly full, so the estimate has little slack.
+ */
 class GraphHeapEstimateIT {
 
     private static final int HEAP_MIB = 64;
@@ -29,8 +35,7 @@ class GraphHeapEstimateIT {
     private static final int BATCH = 1_000;
     private static final int CANDIDATES = 10;
 
-    @TempDir
-    Path directory;
+    @TempDir Path directory;
 
     @Tag("long")
     @Test
@@ -57,12 +62,15 @@ class GraphHeapEstimateIT {
             byte[] requests = new byte[(int) (Runtime.getRuntime().maxMemory() / 4)];
             try (var engine = new TestEngine(directory)) {
                 long bytes = engine.engine().indexHeapMax();
-                int rows = (int) (bytes / (GraphHeapEstimate.bytes(1_000_000, 2) / 1_000_000.0)) - 1;
+                int rows =
+                        (int) (bytes / (GraphHeapEstimate.bytes(1_000_000, 2) / 1_000_000.0)) - 1;
                 CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
                 add(engine, id, rows - rows / 8);
                 engine.setIndex(id, "HNSW-L2", 2, CANDIDATES);
                 awaitLinkedRows(engine, id, rows - rows / 8);
-                // Add more rows than the tail allows, so that a merge extends the existing graph. Use a single batch. Otherwise, a merge could start after the first batches and leave the rest in the tail permanently.
+                // Add more rows than the tail allows, so that a merge extends the existing graph.
+                // Use a single batch. Otherwise, a merge could start after the first batches and
+                // leave the rest in the tail permanently.
                 engine.bulkAdd(id, rows(rows / 8));
                 engine.engine().checkpoint();
                 awaitLinkedRows(engine, id, rows);
@@ -71,9 +79,20 @@ class GraphHeapEstimateIT {
                 IndexState rejected = engine.engine().indexBuilt(id).join();
                 System.out.println(rejected.text());
                 assertThat(rejected.phase()).isEqualTo(Phase.FAILED);
-                assertThat(rejected.problem()).satisfies(problem -> assertThat(problem.cause()).isEqualTo(Cause.HEAP));
-                assertThat(engine.engine().search(id, new Query(new float[DIMENSION], new Query.Options(10, false, 0))).size()).isEqualTo(10);
-                System.out.printf("%,d rows in a heap of %,d bytes: all done%n", rows, Runtime.getRuntime().maxMemory());
+                assertThat(rejected.problem())
+                        .satisfies(problem -> assertThat(problem.cause()).isEqualTo(Cause.HEAP));
+                assertThat(
+                                engine.engine()
+                                        .search(
+                                                id,
+                                                new Query(
+                                                        new float[DIMENSION],
+                                                        new Query.Options(10, false, 0)))
+                                        .size())
+                        .isEqualTo(10);
+                System.out.printf(
+                        "%,d rows in a heap of %,d bytes: all done%n",
+                        rows, Runtime.getRuntime().maxMemory());
             }
             Reference.reachabilityFence(requests);
         }
@@ -97,7 +116,9 @@ class GraphHeapEstimateIT {
         }
 
         private static void add(TestEngine engine, CollectionId id, int rows) {
-            for (int at = 0; at < rows; at += BATCH) engine.bulkAdd(id, rows(Math.min(BATCH, rows - at)));
+            for (int at = 0; at < rows; at += BATCH) {
+                engine.bulkAdd(id, rows(Math.min(BATCH, rows - at)));
+            }
         }
 
         private static float[][] rows(int count) {

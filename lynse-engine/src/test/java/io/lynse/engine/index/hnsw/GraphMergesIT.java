@@ -9,11 +9,7 @@ import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 import org.apache.lucene.index.DirectoryReader;
@@ -28,6 +24,12 @@ import org.apache.lucene.store.IndexOutput;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests graph merges that run out of disk space or heap. */
 class GraphMergesIT {
@@ -64,10 +66,12 @@ class GraphMergesIT {
         writer.maybeMerge();
         await().atMost(Duration.ofMinutes(1)).until(() -> ended.get() > 0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
-        assertThat(state().problem()).satisfies(problem -> {
-            assertThat(problem.cause()).isEqualTo(Cause.DISK);
-            assertThat(problem.text()).contains("no space left");
-        });
+        assertThat(state().problem())
+                .satisfies(
+                        problem -> {
+                            assertThat(problem.cause()).isEqualTo(Cause.DISK);
+                            assertThat(problem.text()).contains("no space left");
+                        });
         assertThat(failed).hasPositiveValue();
         assertThat(merges.counts().failed()).isEqualTo(1);
         writer.maybeMerge(); // No merge starts during the backoff.
@@ -80,12 +84,14 @@ class GraphMergesIT {
         writer.maybeMerge();
         await().atMost(Duration.ofMinutes(1)).until(() -> state().phase() == Phase.READY);
         assertThat(state()).isEqualTo(new IndexState(Phase.READY, ROWS + 10, ROWS + 10, null));
-        assertThat(merges.counts()).satisfies(counts -> {
-            assertThat(counts.completed()).isEqualTo(1);
-            assertThat(counts.failed()).isEqualTo(1);
-            assertThat(counts.spent()).isPositive();
-            assertThat(counts.progress()).isZero();
-        });
+        assertThat(merges.counts())
+                .satisfies(
+                        counts -> {
+                            assertThat(counts.completed()).isEqualTo(1);
+                            assertThat(counts.failed()).isEqualTo(1);
+                            assertThat(counts.spent()).isPositive();
+                            assertThat(counts.progress()).isZero();
+                        });
     }
 
     @Test
@@ -97,47 +103,65 @@ class GraphMergesIT {
         writer.maybeMerge();
         assertThat(ended).hasValue(0);
         assertThat(state().phase()).isEqualTo(Phase.FAILED);
-        assertThat(state().problem()).satisfies(problem -> {
-            assertThat(problem.cause()).isEqualTo(Cause.HEAP);
-            assertThat(problem.text()).contains("a graph of 3000 rows needs about", "-Xmx");
-        });
+        assertThat(state().problem())
+                .satisfies(
+                        problem -> {
+                            assertThat(problem.cause()).isEqualTo(Cause.HEAP);
+                            assertThat(problem.text())
+                                    .contains("a graph of 3000 rows needs about", "-Xmx");
+                        });
     }
 
     private void open(long heapMax) throws IOException {
         var builds = new GraphBuilds(heapMax);
         var buildCounter = new GraphBuildCounter();
         merges = merges(builds, buildCounter);
-        var config = new IndexWriterConfig().setUseCompoundFile(false).setCommitOnClose(false).setCodec(new Lucene104Codec() {
-            private final KnnVectorsFormat vectors = VectorsFormat.forWriting(ElementType.FLOAT32, builds, buildCounter);
+        var config =
+                new IndexWriterConfig()
+                        .setUseCompoundFile(false)
+                        .setCommitOnClose(false)
+                        .setCodec(
+                                new Lucene104Codec() {
+                                    private final KnnVectorsFormat vectors =
+                                            VectorsFormat.forWriting(
+                                                    ElementType.FLOAT32, builds, buildCounter);
 
-            @Override
-            public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
-                return vectors;
-            }
-        });
+                                    @Override
+                                    public KnnVectorsFormat getKnnVectorsFormatForField(
+                                            String field) {
+                                        return vectors;
+                                    }
+                                });
         merges.configure(config);
         writer = new IndexWriter(disk, config);
     }
 
     private GraphMerges merges(GraphBuilds builds, GraphBuildCounter buildCounter) {
-        var listener = new GraphMerges.Listener() {
-            @Override
-            public void onMergeEnded() {
-                ended.incrementAndGet();
-            }
+        var listener =
+                new GraphMerges.Listener() {
+                    @Override
+                    public void onMergeEnded() {
+                        ended.incrementAndGet();
+                    }
 
-            @Override
-            public void onWriteFailure() {
-                failed.incrementAndGet();
-            }
-        };
+                    @Override
+                    public void onWriteFailure() {
+                        failed.incrementAndGet();
+                    }
+                };
         return new GraphMerges(builds, buildCounter, listener, nanos::get);
     }
 
     private void add(int rows) throws IOException {
         for (int row = 0; row < rows; row++) {
             for (int i = 0; i < DIMENSION; i++) document.vector()[i] = random.nextFloat();
-            writer.addDocument(document.of(document.key(random.nextLong() >>> 1), Fields.EMPTY.encoded(), row, 0, false));
+            writer.addDocument(
+                    document.of(
+                            document.key(random.nextLong() >>> 1),
+                            Fields.EMPTY.encoded(),
+                            row,
+                            0,
+                            false));
         }
         writer.flush();
     }

@@ -5,13 +5,15 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.engine.index.hnsw.GraphPlan.Merge;
 import io.lynse.engine.index.hnsw.GraphPlan.Segment;
-import io.lynse.engine.index.hnsw.GraphPlan.UpToDate;
 import io.lynse.engine.index.hnsw.GraphPlan.TooLarge;
+import io.lynse.engine.index.hnsw.GraphPlan.UpToDate;
 import io.lynse.engine.index.hnsw.GraphPlan.Wait;
-import java.util.List;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
+
+import java.util.List;
 
 class GraphPlanTest {
 
@@ -20,23 +22,69 @@ class GraphPlanTest {
     /** Enough heap for a graph of 200,000 rows. */
     private static final long HEAP = GraphHeapEstimate.bytes(200_000, M);
 
-    static final List<Arguments> TABLE = List.of(
-            arguments("no segments", List.of(), new UpToDate()),
-            arguments("few rows are scanned", List.of(flat("a", 2_000), flat("b", 47)), new UpToDate()),
-            arguments("enough rows get a graph, from all segments", List.of(flat("a", 2_000), flat("b", 48)), merge(2_048, "a", "b")),
-            arguments("only live rows count", List.of(new Segment("a", 5_000, 2_000, false, false)), new UpToDate()),
-            arguments("a small tail is scanned", List.of(graph("g", 61_436), flat("t", 2_047)), new UpToDate()),
-            arguments("a large tail is merged into the graph", List.of(flat("t", 2_048), graph("g", 61_436), flat("u", 1)), merge(63_485, "g", "t", "u")),
-            arguments("a large graph allows a longer tail", List.of(graph("g", 128_000), flat("t", 3_999)), new UpToDate()),
-            arguments("the tail is merged at 1/32 of the graph", List.of(graph("g", 128_000), flat("t", 4_000)), merge(132_000, "g", "t")),
-            arguments("a graph with many deleted rows is rewritten", List.of(new Segment("g", 10_000, 7_999, true, false)), merge(7_999, "g")),
-            arguments("a graph with few deleted rows is kept", List.of(new Segment("g", 10_000, 8_000, true, false)), new UpToDate()),
-            arguments("the larger of two graphs is extended", List.of(graph("h", 5_000), graph("g", 9_000), flat("t", 3_000)), merge(12_000, "g", "t")),
-            arguments("the next graph is extended if the largest is at the heap limit", List.of(graph("g", 199_000), graph("h", 5_000), flat("t", 9_000)), merge(14_000, "h", "t")),
-            arguments("a new graph is built if all graphs are at the heap limit", List.of(graph("g", 199_000), flat("t", 9_000)), merge(9_000, "t")),
-            arguments("a flat segment that exceeds the heap limit is reported", List.of(flat("a", 200_001)), new TooLarge(200_001, GraphHeapEstimate.bytes(200_001, M))),
-            arguments("waits for segments that are being merged", List.of(flat("a", 5_000), new Segment("b", 900, 900, false, true)), new Wait()),
-            arguments("does not wait if no merge is due", List.of(graph("g", 61_436), new Segment("b", 900, 900, false, true)), new UpToDate()));
+    static final List<Arguments> TABLE =
+            List.of(
+                    arguments("no segments", List.of(), new UpToDate()),
+                    arguments(
+                            "few rows are scanned",
+                            List.of(flat("a", 2_000), flat("b", 47)),
+                            new UpToDate()),
+                    arguments(
+                            "enough rows get a graph, from all segments",
+                            List.of(flat("a", 2_000), flat("b", 48)),
+                            merge(2_048, "a", "b")),
+                    arguments(
+                            "only live rows count",
+                            List.of(new Segment("a", 5_000, 2_000, false, false)),
+                            new UpToDate()),
+                    arguments(
+                            "a small tail is scanned",
+                            List.of(graph("g", 61_436), flat("t", 2_047)),
+                            new UpToDate()),
+                    arguments(
+                            "a large tail is merged into the graph",
+                            List.of(flat("t", 2_048), graph("g", 61_436), flat("u", 1)),
+                            merge(63_485, "g", "t", "u")),
+                    arguments(
+                            "a large graph allows a longer tail",
+                            List.of(graph("g", 128_000), flat("t", 3_999)),
+                            new UpToDate()),
+                    arguments(
+                            "the tail is merged at 1/32 of the graph",
+                            List.of(graph("g", 128_000), flat("t", 4_000)),
+                            merge(132_000, "g", "t")),
+                    arguments(
+                            "a graph with many deleted rows is rewritten",
+                            List.of(new Segment("g", 10_000, 7_999, true, false)),
+                            merge(7_999, "g")),
+                    arguments(
+                            "a graph with few deleted rows is kept",
+                            List.of(new Segment("g", 10_000, 8_000, true, false)),
+                            new UpToDate()),
+                    arguments(
+                            "the larger of two graphs is extended",
+                            List.of(graph("h", 5_000), graph("g", 9_000), flat("t", 3_000)),
+                            merge(12_000, "g", "t")),
+                    arguments(
+                            "the next graph is extended if the largest is at the heap limit",
+                            List.of(graph("g", 199_000), graph("h", 5_000), flat("t", 9_000)),
+                            merge(14_000, "h", "t")),
+                    arguments(
+                            "a new graph is built if all graphs are at the heap limit",
+                            List.of(graph("g", 199_000), flat("t", 9_000)),
+                            merge(9_000, "t")),
+                    arguments(
+                            "a flat segment that exceeds the heap limit is reported",
+                            List.of(flat("a", 200_001)),
+                            new TooLarge(200_001, GraphHeapEstimate.bytes(200_001, M))),
+                    arguments(
+                            "waits for segments that are being merged",
+                            List.of(flat("a", 5_000), new Segment("b", 900, 900, false, true)),
+                            new Wait()),
+                    arguments(
+                            "does not wait if no merge is due",
+                            List.of(graph("g", 61_436), new Segment("b", 900, 900, false, true)),
+                            new UpToDate()));
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")

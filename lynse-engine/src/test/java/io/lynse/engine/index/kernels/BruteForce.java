@@ -2,6 +2,7 @@ package io.lynse.engine.index.kernels;
 
 import io.lynse.engine.index.Distances;
 import io.lynse.model.index.Metric;
+
 import java.util.stream.IntStream;
 
 /** The reference search, which scores every row with {@link Distances}. */
@@ -11,18 +12,23 @@ final class BruteForce {
 
     static SegmentHits search(float[][] rows, float[] query, ScanOptions options) {
         var scores = new float[rows.length];
-        for (int i = 0; i < rows.length; i++) scores[i] = (float) score(options.metric(), query, rows[i]);
-        int[] best = IntStream.range(0, rows.length)
-                .filter(options.accept()::accepts)
-                .filter(row -> passesFloor(scores[row], options))
-                .boxed()
-                .sorted((a, b) -> {
-                    int byScore = options.metric().compareScores(scores[a], scores[b]);
-                    return byScore != 0 ? byScore : options.ties().compare(a, b);
-                })
-                .limit(options.k())
-                .mapToInt(Integer::intValue)
-                .toArray();
+        for (int i = 0; i < rows.length; i++) {
+            scores[i] = (float) score(options.metric(), query, rows[i]);
+        }
+        int[] best =
+                IntStream.range(0, rows.length)
+                        .filter(options.accept()::accepts)
+                        .filter(row -> passesFloor(scores[row], options))
+                        .boxed()
+                        .sorted(
+                                (a, b) -> {
+                                    int byScore =
+                                            options.metric().compareScores(scores[a], scores[b]);
+                                    return byScore != 0 ? byScore : options.ties().compare(a, b);
+                                })
+                        .limit(options.k())
+                        .mapToInt(Integer::intValue)
+                        .toArray();
         var bestScores = new float[best.length];
         for (int i = 0; i < best.length; i++) bestScores[i] = scores[best[i]];
         return new SegmentHits(best, bestScores);

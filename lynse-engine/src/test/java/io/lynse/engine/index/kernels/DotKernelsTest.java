@@ -2,12 +2,13 @@ package io.lynse.engine.index.kernels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Random;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DotKernelsTest {
 
@@ -19,7 +20,10 @@ class DotKernelsTest {
         check(components, new Random(components), false);
     }
 
-    /** Uses the largest codes with the same sign, so that a sum of four products comes as close as possible to overflowing a short. */
+    /**
+     * Uses the largest codes with the same sign, so that a sum of four products comes as close as
+     * possible to overflowing a short.
+     */
     @ParameterizedTest(name = "{0} components")
     @ValueSource(ints = {4, 384, 131_072})
     void doesNotOverflowAtTheLargestCodes(int components) {
@@ -40,7 +44,10 @@ class DotKernelsTest {
             }
             short[][] queries = new short[3][components];
             for (int q = 0; q < 3; q++) {
-                for (int i = 0; i < components; i++) queries[q][i] = (short) (extreme ? (q == 1 ? -63 : 63) : random.nextInt(127) - 63);
+                for (int i = 0; i < components; i++) {
+                    queries[q][i] =
+                            (short) (extreme ? (q == 1 ? -63 : 63) : random.nextInt(127) - 63);
+                }
             }
             int[] one = new int[2 * G];
             int[] four = new int[4 * G];
@@ -50,8 +57,12 @@ class DotKernelsTest {
                 for (int row = 0; row < G; row++) {
                     int expected = 0;
                     for (int i = 0; i < components; i++) expected += rows[row][i] * queries[q][i];
-                    assertThat(one[G + row]).as("query %d row %d alone", q, row).isEqualTo(expected);
-                    assertThat(four[q * G + row]).as("query %d row %d of four", q, row).isEqualTo(expected);
+                    assertThat(one[G + row])
+                            .as("query %d row %d alone", q, row)
+                            .isEqualTo(expected);
+                    assertThat(four[q * G + row])
+                            .as("query %d row %d of four", q, row)
+                            .isEqualTo(expected);
                 }
             }
             assertThat(four).as("the missing fourth query").endsWith(new int[G]);

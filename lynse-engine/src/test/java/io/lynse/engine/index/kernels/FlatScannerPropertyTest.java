@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -12,17 +19,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the scanner returns the same rows and bit-identical scores as {@link BruteForce}, for every data shape in float32 and float16. {@code -Dkernels.seed=N} sets the seed, and {@code -Dlynse.engine.seeds=N} (default 3) sets the number of seeds per shape. */
+/**
+ * Checks that the scanner returns the same rows and bit-identical scores as {@link BruteForce}, for
+ * every data shape in float32 and float16. {@code -Dkernels.seed=N} sets the seed, and {@code
+ * -Dlynse.engine.seeds=N} (default 3) sets the number of seeds per shape.
+ */
 class FlatScannerPropertyTest {
 
-    private static final int[] DIMENSIONS = {1, 2, 3, 4, 5, 7, 8, 13, 16, 31, 33, 64, 100, 127, 129, 255, 384, 513, 1030};
-    private static final long SEED = Long.getLong("kernels.seed", 20251441L); // This seed and its successors cover all dimensions.
+    private static final int[] DIMENSIONS = {
+        1, 2, 3, 4, 5, 7, 8, 13, 16, 31, 33, 64, 100, 127, 129, 255, 384, 513, 1030
+    };
+    // This seed and its successors cover all dimensions.
+    private static final long SEED = Long.getLong("kernels.seed", 20251441L);
     private static final int SEEDS = Integer.getInteger("lynse.engine.seeds", 3);
     private static final List<Metric> METRICS = List.of(Metric.IP, Metric.L2, Metric.COSINE);
 
@@ -39,8 +48,18 @@ class FlatScannerPropertyTest {
     }
 
     static Stream<Arguments> cases() {
-        return Stream.of(Shape.values()).flatMap(shape -> IntStream.range(0, SEEDS)
-                .mapToObj(i -> Arguments.of(shape, i % 3 < 2 ? ElementType.FLOAT32 : ElementType.FLOAT16, SEED + i)));
+        return Stream.of(Shape.values())
+                .flatMap(
+                        shape ->
+                                IntStream.range(0, SEEDS)
+                                        .mapToObj(
+                                                i ->
+                                                        Arguments.of(
+                                                                shape,
+                                                                i % 3 < 2
+                                                                        ? ElementType.FLOAT32
+                                                                        : ElementType.FLOAT16,
+                                                                SEED + i)));
     }
 
     @ParameterizedTest(name = "{0} in {1}, seed {2}")
@@ -53,15 +72,21 @@ class FlatScannerPropertyTest {
         float[][] rows = shape.rows(random, count, dimension);
         if (elements == ElementType.FLOAT16) roundToHalves(rows);
         int[] shuffled = permutation(random, count);
-        try (var segment = Segments.of(elements, rows, dimension, elements.bytes() * random.nextInt(32))) {
+        try (var segment =
+                Segments.of(elements, rows, dimension, elements.bytes() * random.nextInt(32))) {
             for (Metric metric : METRICS) {
                 for (int round = 0; round < 3; round++) {
                     List<float[]> queries = queries(shape, random, rows, dimension);
                     ScanOptions options = options(random, metric, count, shuffled, rows, queries);
-                    List<SegmentHits> found = new FlatScanner(executor, 1 + random.nextInt(2)).searchAll(segment, queries, options);
+                    List<SegmentHits> found =
+                            new FlatScanner(executor, 1 + random.nextInt(2))
+                                    .searchAll(segment, queries, options);
                     assertThat(found).hasSize(queries.size());
                     for (int i = 0; i < queries.size(); i++) {
-                        assertSame(found.get(i), BruteForce.search(rows, queries.get(i), options), dimension + "-d " + options);
+                        assertSame(
+                                found.get(i),
+                                BruteForce.search(rows, queries.get(i), options),
+                                dimension + "-d " + options);
                     }
                 }
             }
@@ -79,9 +104,13 @@ class FlatScannerPropertyTest {
         for (int i = 0; i < 19; i++) queries.add(Shape.UNIT.row(random, dimension, i));
         try (var segment = Segments.of(ElementType.FLOAT32, rows, dimension, 4)) {
             var options = new ScanOptions(metric, 25).accept(row -> row % 3 != 0);
-            List<SegmentHits> found = new FlatScanner(executor, 3).searchAll(segment, queries, options);
+            List<SegmentHits> found =
+                    new FlatScanner(executor, 3).searchAll(segment, queries, options);
             for (int i = 0; i < queries.size(); i++) {
-                assertSame(found.get(i), BruteForce.search(rows, queries.get(i), options), options.toString());
+                assertSame(
+                        found.get(i),
+                        BruteForce.search(rows, queries.get(i), options),
+                        options.toString());
             }
         }
     }
@@ -93,28 +122,45 @@ class FlatScannerPropertyTest {
     /** Rounds to float16, clamping values to its finite range. */
     private static void roundToHalves(float[][] rows) {
         for (float[] row : rows) {
-            for (int i = 0; i < row.length; i++) row[i] = Float.float16ToFloat(Float.floatToFloat16(Math.clamp(row[i], -65_504, 65_504)));
+            for (int i = 0; i < row.length; i++) {
+                row[i] =
+                        Float.float16ToFloat(
+                                Float.floatToFloat16(Math.clamp(row[i], -65_504, 65_504)));
+            }
         }
     }
 
-    private static List<float[]> queries(Shape shape, Random random, float[][] rows, int dimension) {
+    private static List<float[]> queries(
+            Shape shape, Random random, float[][] rows, int dimension) {
         List<float[]> queries = new ArrayList<>();
         int count = 1 + random.nextInt(6);
         for (int i = 0; i < count; i++) {
-            queries.add(switch (random.nextInt(5)) {
-                case 0 -> rows[random.nextInt(rows.length)].clone();
-                case 1 -> Shape.gaussian(random, dimension, 1);
-                case 2 -> i == 0 ? new float[dimension] : Shape.MIXED_SCALES.row(random, dimension, i);
-                default -> shape.row(random, dimension, i);
-            });
+            queries.add(
+                    switch (random.nextInt(5)) {
+                        case 0 -> rows[random.nextInt(rows.length)].clone();
+                        case 1 -> Shape.gaussian(random, dimension, 1);
+                        case 2 ->
+                                i == 0
+                                        ? new float[dimension]
+                                        : Shape.MIXED_SCALES.row(random, dimension, i);
+                        default -> shape.row(random, dimension, i);
+                    });
         }
         return queries;
     }
 
-    private static ScanOptions options(Random random, Metric metric, int count, int[] shuffled, float[][] rows, List<float[]> queries) {
+    private static ScanOptions options(
+            Random random,
+            Metric metric,
+            int count,
+            int[] shuffled,
+            float[][] rows,
+            List<float[]> queries) {
         int[] ks = {1, 2, 10, 10, 100, count / 4, count, Integer.MAX_VALUE};
         var options = new ScanOptions(metric, ks[random.nextInt(ks.length)]);
-        if (random.nextBoolean()) options = options.ties((a, b) -> Integer.compare(shuffled[a], shuffled[b]));
+        if (random.nextBoolean()) {
+            options = options.ties((a, b) -> Integer.compare(shuffled[a], shuffled[b]));
+        }
         switch (random.nextInt(4)) {
             case 0 -> options = options.accept(AcceptRows.of(live(random, count, 0.5)));
             case 1 -> options = options.accept(AcceptRows.of(live(random, count, 0.01)));
@@ -128,7 +174,8 @@ class FlatScannerPropertyTest {
             default -> {}
         }
         if (random.nextInt(3) == 0) {
-            double exact = BruteForce.score(metric, queries.getFirst(), rows[random.nextInt(count)]);
+            double exact =
+                    BruteForce.score(metric, queries.getFirst(), rows[random.nextInt(count)]);
             options = options.floor(new ScoreFloor(random.nextBoolean() ? (float) exact : exact));
         }
         return options;
@@ -154,6 +201,9 @@ class FlatScannerPropertyTest {
     private static void assertSame(SegmentHits found, SegmentHits expected, String description) {
         assertThat(found.rows()).as(description).isEqualTo(expected.rows());
         // The scores must be identical, except that -0.0 equals 0.0.
-        assertThat(found.scores()).as(description).usingComparatorWithPrecision(0f).containsExactly(expected.scores());
+        assertThat(found.scores())
+                .as(description)
+                .usingComparatorWithPrecision(0f)
+                .containsExactly(expected.scores());
     }
 }

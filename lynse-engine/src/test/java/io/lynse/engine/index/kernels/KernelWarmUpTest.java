@@ -2,8 +2,9 @@ package io.lynse.engine.index.kernels;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
 
 class KernelWarmUpTest {
 

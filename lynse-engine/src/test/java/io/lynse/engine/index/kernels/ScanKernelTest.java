@@ -5,26 +5,33 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.lynse.engine.index.StoredElements;
 import io.lynse.model.ElementType;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class ScanKernelTest {
 
     private static final int ROWS = 11; // Two tiles of four, and a remainder.
 
     static Stream<Integer> dimensions() {
-        return IntStream.concat(IntStream.rangeClosed(1, 40), IntStream.of(63, 64, 65, 384, 1000)).boxed();
+        return IntStream.concat(IntStream.rangeClosed(1, 40), IntStream.of(63, 64, 65, 384, 1000))
+                .boxed();
     }
 
     static Stream<Arguments> kernels() {
-        return dimensions().flatMap(dimension -> Stream.of(ElementType.values()).map(elements -> Arguments.of(dimension, elements)));
+        return dimensions()
+                .flatMap(
+                        dimension ->
+                                Stream.of(ElementType.values())
+                                        .map(elements -> Arguments.of(dimension, elements)));
     }
 
     @ParameterizedTest(name = "dimension {0} in {1}")
@@ -39,19 +46,24 @@ class ScanKernelTest {
                 rows[r] = gaussian(random, dimension);
                 long offset = from + (long) r * dimension * elements.bytes();
                 StoredElements.write(elements, rows[r], dimension, memory, offset);
-                StoredElements.read(elements, memory, offset, rows[r], dimension); // Read back the rounded values.
+                // Read back the rounded values.
+                StoredElements.read(elements, memory, offset, rows[r], dimension);
             }
             for (ScanKernels kernels : ScanKernels.values()) {
                 ScanKernel kernel = kernels.newKernel(elements);
                 for (int queryCount : new int[] {1, 2, 3}) {
-                    float[][] queries = IntStream.range(0, queryCount).mapToObj(q -> gaussian(random, dimension)).toArray(float[][]::new);
+                    float[][] queries =
+                            IntStream.range(0, queryCount)
+                                    .mapToObj(q -> gaussian(random, dimension))
+                                    .toArray(float[][]::new);
                     check(kernel, memory, from, rows, queries);
                 }
             }
         }
     }
 
-    private static void check(ScanKernel kernel, MemorySegment memory, long from, float[][] rows, float[][] queries) {
+    private static void check(
+            ScanKernel kernel, MemorySegment memory, long from, float[][] rows, float[][] queries) {
         var products = new float[queries.length][ROWS];
         var squares = new float[queries.length][ROWS];
         kernel.innerProducts(memory, from, ROWS, queries, products);
@@ -68,8 +80,10 @@ class ScanKernelTest {
                     magnitude += Math.abs(element * queries[q][i]);
                     square += (element - queries[q][i]) * (element - queries[q][i]);
                 }
-                assertThat((double) products[q][r]).isCloseTo(product, within(bound * magnitude + 1e-30));
-                assertThat((double) squares[q][r]).isCloseTo(square, within(2 * bound * square + 1e-30));
+                assertThat((double) products[q][r])
+                        .isCloseTo(product, within(bound * magnitude + 1e-30));
+                assertThat((double) squares[q][r])
+                        .isCloseTo(square, within(2 * bound * square + 1e-30));
             }
         }
     }
@@ -82,7 +96,10 @@ class ScanKernelTest {
         float[] row = gaussian(random, dimension);
         float[] query = gaussian(random, dimension);
         MemorySegment rows = MemorySegment.ofArray(new byte[ROWS * dimension * elements.bytes()]);
-        for (int r = 0; r < ROWS; r++) StoredElements.write(elements, row, dimension, rows, (long) r * dimension * elements.bytes());
+        for (int r = 0; r < ROWS; r++) {
+            StoredElements.write(
+                    elements, row, dimension, rows, (long) r * dimension * elements.bytes());
+        }
         ScanKernel kernel = ScanKernels.SIMD.newKernel(elements);
         for (float[][] queries : new float[][][] {{query}, {query, query}, {query, query, query}}) {
             var products = new float[queries.length][ROWS];

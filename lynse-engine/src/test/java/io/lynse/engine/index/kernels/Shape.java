@@ -2,7 +2,10 @@ package io.lynse.engine.index.kernels;
 
 import java.util.Random;
 
-/** Data distributions for tests. Most are adversarial for the quantization, the mean, the bounds or the arithmetic. */
+/**
+ * Data distributions for tests. Most are adversarial for the quantization, the mean, the bounds or
+ * the arithmetic.
+ */
 enum Shape {
     GAUSSIAN {
         @Override
@@ -22,7 +25,10 @@ enum Shape {
         float[] row(Random random, int dimension, int i) {
             float[] row = gaussian(new Random(dimension), dimension, 1);
             int at = random.nextInt(dimension);
-            row[at] = random.nextBoolean() ? Math.nextUp(row[at]) : row[at] * (1 + random.nextInt(8) * 0x1p-22f);
+            row[at] =
+                    random.nextBoolean()
+                            ? Math.nextUp(row[at])
+                            : row[at] * (1 + random.nextInt(8) * 0x1p-22f);
             return row;
         }
     },
@@ -54,7 +60,9 @@ enum Shape {
         @Override
         float[] row(Random random, int dimension, int i) {
             float[] row = new float[dimension];
-            for (int j = 0; j < dimension; j++) row[j] = Float.intBitsToFloat(random.nextInt(1 << (1 + random.nextInt(23))));
+            for (int j = 0; j < dimension; j++) {
+                row[j] = Float.intBitsToFloat(random.nextInt(1 << (1 + random.nextInt(23))));
+            }
             return row;
         }
     },
@@ -69,7 +77,9 @@ enum Shape {
         @Override
         float[] row(Random random, int dimension, int i) {
             float[] row = new float[dimension];
-            for (int j = 0; j < dimension; j++) row[j] = (random.nextFloat() - 0.5f) * 2 * Float.MAX_VALUE;
+            for (int j = 0; j < dimension; j++) {
+                row[j] = (random.nextFloat() - 0.5f) * 2 * Float.MAX_VALUE;
+            }
             return row;
         }
     },
@@ -119,7 +129,9 @@ enum Shape {
         @Override
         float[] row(Random random, int dimension, int i) {
             float[] row = new float[dimension];
-            for (int j = 0; j < 1 + dimension / 50; j++) row[random.nextInt(dimension)] = (float) random.nextGaussian();
+            for (int j = 0; j < 1 + dimension / 50; j++) {
+                row[random.nextInt(dimension)] = (float) random.nextGaussian();
+            }
             return row;
         }
     };

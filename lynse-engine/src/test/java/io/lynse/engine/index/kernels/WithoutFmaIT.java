@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.engine.crash.ChildJvm;
 import io.lynse.model.ElementType;
+
+import jdk.incubator.vector.DoubleVector;
+import jdk.incubator.vector.FloatVector;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import jdk.incubator.vector.DoubleVector;
-import jdk.incubator.vector.FloatVector;
-import org.junit.jupiter.api.Test;
 
-/** Checks that the kernels avoid fused multiply-add on a CPU that lacks it, and that their error bounds still hold. */
+/**
+ * Checks that the kernels avoid fused multiply-add on a CPU that lacks it, and that their error
+ * bounds still hold.
+ */
 class WithoutFmaIT {
 
     /** The name {@code fma} in a constant pool: tag 1, length 3, text. */
@@ -27,9 +33,16 @@ class WithoutFmaIT {
 
     @Test
     void onlyMultiplyAddCallsFma() throws IOException, URISyntaxException {
-        Path classes = Path.of(MultiplyAdd.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes =
+                Path.of(
+                        MultiplyAdd.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .toURI());
         var callers = new ArrayList<String>();
-        try (FileSystem jar = Files.isDirectory(classes) ? null : FileSystems.newFileSystem(classes);
+        try (FileSystem jar =
+                        Files.isDirectory(classes) ? null : FileSystems.newFileSystem(classes);
                 Stream<Path> files = Files.walk(jar == null ? classes : jar.getPath("/"))) {
             for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
                 String content = Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -47,18 +60,34 @@ class WithoutFmaIT {
     }
 
     public static void main(String[] arguments) {
-        ChildJvm.runWithTimeout(Duration.ofMinutes(10), () -> {
-            // (1 + e)(1 - e) - 1 is -e^2 if fused, and 0 if the product is rounded.
-            FloatVector floats = FloatVector.broadcast(Lanes.FLOATS, 1);
-            assertThat(MultiplyAdd.of(floats.add(0x1p-20f), floats.sub(0x1p-20f), floats.neg()).lane(0)).isZero();
-            DoubleVector doubles = DoubleVector.broadcast(Lanes.DOUBLES, 1);
-            assertThat(MultiplyAdd.of(doubles.add(0x1p-40), doubles.sub(0x1p-40), doubles.neg()).lane(0)).isZero();
-            for (int dimension : new int[] {1, 17, 64, 384, 1000}) {
-                for (ElementType elements : ElementType.values()) {
-                    new ScanKernelTest().bothKernelsStayWithinTheErrorBound(dimension, elements);
-                    new ScanKernelTest().equalRowsGetEqualResultsAtAnyPosition(dimension, elements);
-                }
-            }
-        });
+        ChildJvm.runWithTimeout(
+                Duration.ofMinutes(10),
+                () -> {
+                    // (1 + e)(1 - e) - 1 is -e^2 if fused, and 0 if the product is rounded.
+                    FloatVector floats = FloatVector.broadcast(Lanes.FLOATS, 1);
+                    assertThat(
+                                    MultiplyAdd.of(
+                                                    floats.add(0x1p-20f),
+                                                    floats.sub(0x1p-20f),
+                                                    floats.neg())
+                                            .lane(0))
+                            .isZero();
+                    DoubleVector doubles = DoubleVector.broadcast(Lanes.DOUBLES, 1);
+                    assertThat(
+                                    MultiplyAdd.of(
+                                                    doubles.add(0x1p-40),
+                                                    doubles.sub(0x1p-40),
+                                                    doubles.neg())
+                                            .lane(0))
+                            .isZero();
+                    for (int dimension : new int[] {1, 17, 64, 384, 1000}) {
+                        for (ElementType elements : ElementType.values()) {
+                            new ScanKernelTest()
+                                    .bothKernelsStayWithinTheErrorBound(dimension, elements);
+                            new ScanKernelTest()
+                                    .equalRowsGetEqualResultsAtAnyPosition(dimension, elements);
+                        }
+                    }
+                });
     }
 }

@@ -3,13 +3,14 @@ package io.lynse.engine.index.kernels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 
 class WorkersTest {
 
@@ -43,11 +44,14 @@ class WorkersTest {
         var begun = new CountDownLatch(2);
         var ended = new AtomicInteger();
         try (var executor = Executors.newFixedThreadPool(1)) {
-            Workers.run(executor, 2, () -> {
-                begun.countDown();
-                await(begun);
-                ended.incrementAndGet();
-            });
+            Workers.run(
+                    executor,
+                    2,
+                    () -> {
+                        begun.countDown();
+                        await(begun);
+                        ended.incrementAndGet();
+                    });
             assertThat(ended).hasValue(2);
         }
     }
@@ -57,11 +61,18 @@ class WorkersTest {
         var begun = new CountDownLatch(2);
         try (var executor = Executors.newFixedThreadPool(1)) {
             Thread caller = Thread.currentThread();
-            assertThatThrownBy(() -> Workers.run(executor, 2, () -> {
-                        begun.countDown();
-                        await(begun);
-                        if (Thread.currentThread() != caller) throw new IllegalStateException("lost");
-                    }))
+            assertThatThrownBy(
+                            () ->
+                                    Workers.run(
+                                            executor,
+                                            2,
+                                            () -> {
+                                                begun.countDown();
+                                                await(begun);
+                                                if (Thread.currentThread() != caller) {
+                                                    throw new IllegalStateException("lost");
+                                                }
+                                            }))
                     .hasRootCauseMessage("lost");
         }
     }

@@ -2,6 +2,7 @@ package io.lynse.shard.metadata.raft;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,10 +10,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** One channel to each other metadata owner, shared by Raft and the leader monitor. The channels are therefore already open when an election starts, which is when latency matters most. This class is thread-safe. */
+/**
+ * One channel to each other metadata owner, shared by Raft and the leader monitor. The channels are
+ * therefore already open when an election starts, which is when latency matters most. This class is
+ * thread-safe.
+ */
 public final class OwnerChannels implements AutoCloseable {
 
-    /** The interval between connection attempts. The default backoff of gRPC grows to two minutes. */
+    /**
+     * The interval between connection attempts. The default backoff of gRPC grows to two minutes.
+     */
     private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
 
     private record Connection(ManagedChannel channel, AtomicLong retriedAt) {}
@@ -24,7 +31,8 @@ public final class OwnerChannels implements AutoCloseable {
     /**
      * Creates an empty set of channels.
      *
-     * @param connect opens an authenticated channel to {@code host:port}, which connects on its first call
+     * @param connect opens an authenticated channel to {@code host:port}, which connects on its
+     *     first call
      * @param clock a clock like {@link System#nanoTime}
      */
     public OwnerChannels(Function<String, ManagedChannel> connect, LongSupplier clock) {
@@ -41,24 +49,36 @@ public final class OwnerChannels implements AutoCloseable {
         return connection(address).channel;
     }
 
-    /** Returns whether the channel is connected, and starts connecting it if not. Call this often, because nothing else keeps an idle channel open. */
+    /**
+     * Returns whether the channel is connected, and starts connecting it if not. Call this often,
+     * because nothing else keeps an idle channel open.
+     */
     public boolean ensureConnected(String address) {
         Connection connection = connection(address);
         ConnectivityState state = connection.channel.getState(true);
         long now = clock.getAsLong();
         long last = connection.retriedAt.get();
-        if (state == ConnectivityState.TRANSIENT_FAILURE && now - last >= RECONNECT_INTERVAL.toNanos() && connection.retriedAt.compareAndSet(last, now)) connection.channel.resetConnectBackoff();
+        if (state == ConnectivityState.TRANSIENT_FAILURE
+                && now - last >= RECONNECT_INTERVAL.toNanos()
+                && connection.retriedAt.compareAndSet(last, now)) {
+            connection.channel.resetConnectBackoff();
+        }
         return state == ConnectivityState.READY;
     }
 
-    /** Closes the channel to an address that is no longer used. A later request for it opens a new one. */
+    /**
+     * Closes the channel to an address that is no longer used. A later request for it opens a new
+     * one.
+     */
     void drop(String address) {
         Connection connection = connections.remove(address);
         if (connection != null) connection.channel.shutdown();
     }
 
     private Connection connection(String address) {
-        return connections.computeIfAbsent(address, _ -> new Connection(connect.apply(address), new AtomicLong(clock.getAsLong())));
+        return connections.computeIfAbsent(
+                address,
+                _ -> new Connection(connect.apply(address), new AtomicLong(clock.getAsLong())));
     }
 
     @Override

@@ -8,16 +8,7 @@ import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeBlockingStub;
 import io.lynse.wire.v1.RaftExchangeGrpc.RaftExchangeStub;
 import io.lynse.wire.v1.RaftMessage;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.Collection;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -40,10 +31,27 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/** Sends the elections, log appends and reads of Ratis to the other owners. One batch per follower is in flight at a time, as the default appender of Ratis does. */
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/**
+ * Sends the elections, log appends and reads of Ratis to the other owners. One batch per follower
+ * is in flight at a time, as the default appender of Ratis does.
+ */
 final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
-    /** Multiplies the timeout for snapshot chunks. Each chunk is written and fsynced, and the last one makes the follower reload its state. */
+    /**
+     * Multiplies the timeout for snapshot chunks. Each chunk is written and fsynced, and the last
+     * one makes the follower reload its state.
+     */
     private static final int SNAPSHOT_TIMEOUT_FACTOR = 10;
 
     private final SharedPortRpc type;
@@ -56,7 +64,9 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         this.type = type;
         this.link = link;
         this.server = server;
-        this.timeoutMillis = RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties()).toLong(TimeUnit.MILLISECONDS);
+        this.timeoutMillis =
+                RaftServerConfigKeys.Rpc.requestTimeout(server.getProperties())
+                        .toLong(TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -64,7 +74,10 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         return type;
     }
 
-    /** Returns a placeholder. Other owners use the address in their configuration, and Ratis uses this one only to label its own peer. */
+    /**
+     * Returns a placeholder. Other owners use the address in their configuration, and Ratis uses
+     * this one only to label its own peer.
+     */
     @Override
     public InetSocketAddress getInetSocketAddress() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -80,7 +93,10 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         link.inbound().close();
     }
 
-    /** Called for every configuration that Ratis sees. The peer map of Ratis would keep the first address of each peer forever. */
+    /**
+     * Called for every configuration that Ratis sees. The peer map of Ratis would keep the first
+     * address of each peer forever.
+     */
     @Override
     public void addRaftPeers(Collection<RaftPeer> configured) {
         for (RaftPeer peer : configured) {
@@ -95,25 +111,45 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto vote) throws IOException {
-        return call(vote.getServerRequest(), vote, timeoutMillis, RaftExchangeBlockingStub::requestVote, RequestVoteReplyProto.parser());
-    }
-
-    @Override
-    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto append) throws IOException {
-        return call(append.getServerRequest(), append, timeoutMillis, RaftExchangeBlockingStub::appendEntries, AppendEntriesReplyProto.parser());
-    }
-
-    @Override
-    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto chunk) throws IOException {
         return call(
-                chunk.getServerRequest(), chunk, timeoutMillis * SNAPSHOT_TIMEOUT_FACTOR, RaftExchangeBlockingStub::installSnapshot,
+                vote.getServerRequest(),
+                vote,
+                timeoutMillis,
+                RaftExchangeBlockingStub::requestVote,
+                RequestVoteReplyProto.parser());
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto append)
+            throws IOException {
+        return call(
+                append.getServerRequest(),
+                append,
+                timeoutMillis,
+                RaftExchangeBlockingStub::appendEntries,
+                AppendEntriesReplyProto.parser());
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto chunk)
+            throws IOException {
+        return call(
+                chunk.getServerRequest(),
+                chunk,
+                timeoutMillis * SNAPSHOT_TIMEOUT_FACTOR,
+                RaftExchangeBlockingStub::installSnapshot,
                 InstallSnapshotReplyProto.parser());
     }
 
     @Override
-    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto start) throws IOException {
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto start)
+            throws IOException {
         return call(
-                start.getServerRequest(), start, timeoutMillis, RaftExchangeBlockingStub::startLeaderElection, StartLeaderElectionReplyProto.parser());
+                start.getServerRequest(),
+                start,
+                timeoutMillis,
+                RaftExchangeBlockingStub::startLeaderElection,
+                StartLeaderElectionReplyProto.parser());
     }
 
     @Override
@@ -122,27 +158,46 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
     }
 
     @Override
-    public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto append) throws IOException {
-        return callAsync(append.getServerRequest(), append, RaftExchangeStub::appendEntries, AppendEntriesReplyProto.parser());
+    public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
+            AppendEntriesRequestProto append) throws IOException {
+        return callAsync(
+                append.getServerRequest(),
+                append,
+                RaftExchangeStub::appendEntries,
+                AppendEntriesReplyProto.parser());
     }
 
     @Override
-    public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto read) throws IOException {
-        return callAsync(read.getServerRequest(), read, RaftExchangeStub::readIndex, ReadIndexReplyProto.parser());
+    public CompletableFuture<ReadIndexReplyProto> readIndexAsync(ReadIndexRequestProto read)
+            throws IOException {
+        return callAsync(
+                read.getServerRequest(),
+                read,
+                RaftExchangeStub::readIndex,
+                ReadIndexReplyProto.parser());
     }
 
     private ManagedChannel channelTo(RaftRpcRequestProto header) throws IOException {
         String address = addresses.get(RaftPeerId.valueOf(header.getReplyId()));
-        if (address == null) throw new Unreachable("no address is known for metadata owner " + header.getReplyId().toStringUtf8());
+        if (address == null) {
+            throw new Unreachable(
+                    "no address is known for metadata owner " + header.getReplyId().toStringUtf8());
+        }
         return link.channels().channelTo(address);
     }
 
     private <R> R call(
-            RaftRpcRequestProto header, MessageLite request, long millis,
-            BiFunction<RaftExchangeBlockingStub, RaftMessage, RaftMessage> method, Parser<R> parser) throws IOException {
+            RaftRpcRequestProto header,
+            MessageLite request,
+            long millis,
+            BiFunction<RaftExchangeBlockingStub, RaftMessage, RaftMessage> method,
+            Parser<R> parser)
+            throws IOException {
         ManagedChannel channel = channelTo(header);
         try {
-            var stub = RaftExchangeGrpc.newBlockingStub(channel).withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
+            var stub =
+                    RaftExchangeGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
             return SharedPortRpc.unwrap(parser, method.apply(stub, SharedPortRpc.wrap(request)));
         } catch (StatusRuntimeException failed) {
             throw failure(channel, failed);
@@ -153,34 +208,49 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         void apply(RaftExchangeStub stub, RaftMessage request, StreamObserver<RaftMessage> reply);
     }
 
-    private <R> CompletableFuture<R> callAsync(RaftRpcRequestProto header, MessageLite request, AsyncMethod method, Parser<R> parser) throws IOException {
+    private <R> CompletableFuture<R> callAsync(
+            RaftRpcRequestProto header, MessageLite request, AsyncMethod method, Parser<R> parser)
+            throws IOException {
         ManagedChannel channel = channelTo(header);
         var future = new CompletableFuture<R>();
-        var stub = RaftExchangeGrpc.newStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-        method.apply(stub, SharedPortRpc.wrap(request), new StreamObserver<>() {
-            @Override
-            public void onNext(RaftMessage reply) {
-                try {
-                    future.complete(SharedPortRpc.unwrap(parser, reply));
-                } catch (InvalidProtocolBufferException malformed) {
-                    future.completeExceptionally(malformed);
-                }
-            }
+        var stub =
+                RaftExchangeGrpc.newStub(channel)
+                        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+        method.apply(
+                stub,
+                SharedPortRpc.wrap(request),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(RaftMessage reply) {
+                        try {
+                            future.complete(SharedPortRpc.unwrap(parser, reply));
+                        } catch (InvalidProtocolBufferException malformed) {
+                            future.completeExceptionally(malformed);
+                        }
+                    }
 
-            @Override
-            public void onError(Throwable failed) {
-                future.completeExceptionally(failed instanceof StatusRuntimeException status ? failure(channel, status) : failed);
-            }
+                    @Override
+                    public void onError(Throwable failed) {
+                        future.completeExceptionally(
+                                failed instanceof StatusRuntimeException status
+                                        ? failure(channel, status)
+                                        : failed);
+                    }
 
-            @Override
-            public void onCompleted() {}
-        });
+                    @Override
+                    public void onCompleted() {}
+                });
         return future;
     }
 
-    /** Converts a gRPC failure. The log appender stops on InterruptedIOException and retries after any other IOException. The channel's backoff is reset, because it could otherwise delay reconnecting to a restarted owner by up to two minutes. */
+    /**
+     * Converts a gRPC failure. The log appender stops on InterruptedIOException and retries after
+     * any other IOException. The channel's backoff is reset, because it could otherwise delay
+     * reconnecting to a restarted owner by up to two minutes.
+     */
     private static IOException failure(ManagedChannel channel, StatusRuntimeException failed) {
-        if (failed.getCause() instanceof InterruptedException || Thread.currentThread().isInterrupted()) {
+        if (failed.getCause() instanceof InterruptedException
+                || Thread.currentThread().isInterrupted()) {
             var interrupted = new InterruptedIOException(failed.getMessage());
             interrupted.initCause(failed);
             return interrupted;
@@ -188,10 +258,17 @@ final class RaftOutbound implements RaftServerRpc, RaftServerAsynchronousProtoco
         Status status = failed.getStatus();
         if (status.getCode() == Status.Code.UNAVAILABLE) channel.resetConnectBackoff();
         Throwable cause = status.getCause();
-        return new Unreachable(status.getCode() + " " + status.getDescription() + (cause == null ? "" : ", " + cause.getMessage()));
+        return new Unreachable(
+                status.getCode()
+                        + " "
+                        + status.getDescription()
+                        + (cause == null ? "" : ", " + cause.getMessage()));
     }
 
-    /** Has no stack trace, because the log appender logs every tenth failure: four times a second for each owner that is down. */
+    /**
+     * Has no stack trace, because the log appender logs every tenth failure: four times a second
+     * for each owner that is down.
+     */
     private static final class Unreachable extends IOException {
         Unreachable(String message) {
             super(message);

@@ -1,7 +1,9 @@
 package io.lynse.shard.metadata.raft;
 
 import com.google.protobuf.UnsafeByteOperations;
+
 import io.lynse.wire.v1.RaftMessage;
+
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -15,7 +17,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/** An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a service of that server, and {@link RaftOutbound} calls through {@link OwnerChannels}. Ratis instantiates a transport by class name, so its dependencies are passed in the Ratis parameters. */
+/**
+ * An Apache Ratis transport that shares the node's existing gRPC server. {@link RaftInbound} is a
+ * service of that server, and {@link RaftOutbound} calls through {@link OwnerChannels}. Ratis
+ * instantiates a transport by class name, so its dependencies are passed in the Ratis parameters.
+ */
 public final class SharedPortRpc implements RpcType {
 
     private static final String LINK = "lynse.raft.link";
@@ -53,7 +59,8 @@ public final class SharedPortRpc implements RpcType {
             }
 
             @Override
-            public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+            public LogAppender newLogAppender(
+                    RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                 LogAppender appender = LogAppender.newLogAppenderDefault(server, leader, follower);
                 link.commitNotifier().add(appender);
                 return appender;
@@ -62,10 +69,13 @@ public final class SharedPortRpc implements RpcType {
     }
 
     static RaftMessage wrap(MessageLite message) {
-        return RaftMessage.newBuilder().setMessage(UnsafeByteOperations.unsafeWrap(message.toByteArray())).build();
+        return RaftMessage.newBuilder()
+                .setMessage(UnsafeByteOperations.unsafeWrap(message.toByteArray()))
+                .build();
     }
 
-    static <M> M unwrap(Parser<M> parser, RaftMessage message) throws InvalidProtocolBufferException {
+    static <M> M unwrap(Parser<M> parser, RaftMessage message)
+            throws InvalidProtocolBufferException {
         return parser.parseFrom(message.getMessage().asReadOnlyByteBuffer());
     }
 }

@@ -7,20 +7,25 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
 
 class OwnerChannelsTest {
 
     private final AtomicLong now = new AtomicLong();
     private final FakeChannel channel = new FakeChannel();
     private int opened;
-    private final OwnerChannels channels = new OwnerChannels(_ -> {
-        opened++;
-        return channel;
-    }, now::get);
+    private final OwnerChannels channels =
+            new OwnerChannels(
+                    _ -> {
+                        opened++;
+                        return channel;
+                    },
+                    now::get);
 
     /** No other traffic uses the channel before an election. */
     @Test
@@ -65,7 +70,9 @@ class OwnerChannelsTest {
 
         @Override
         public ConnectivityState getState(boolean requestConnection) {
-            if (requestConnection && state == ConnectivityState.IDLE) state = ConnectivityState.CONNECTING;
+            if (requestConnection && state == ConnectivityState.IDLE) {
+                state = ConnectivityState.CONNECTING;
+            }
             return state;
         }
 
