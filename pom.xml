@@ -50,6 +50,8 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.81</bouncycastle.version>
     <errorprone.version>2.50.0</errorprone.version>
+    <exec-plugin.version>3.5.1</exec-plugin.version>
+    <google-java-format.version>1.36.1</google-java-format.version>
     <jspecify.version>1.0.0</jspecify.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
@@ -59,7 +61,6 @@
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
     <ratis.version>3.3.0</ratis.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <spotless.version>3.11.0</spotless.version>
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
 
     <!-- Netty and protobuf use Unsafe. Modules that run vector kernels also add the vector module. -->
@@ -70,6 +71,9 @@
       time. Modules that test vector kernels or benchmarks need C2, and override this.
     -->
     <lynse.it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=96m -XX:+UseSerialGC</lynse.it.jvm>
+
+    <lynse.format.mode>--dry-run --set-exit-if-changed</lynse.format.mode>
+    <lynse.format.skip>false</lynse.format.skip>
 
     <!-- These defaults select the first test tier. The profiles below select the others: see CONTRIBUTING.md. -->
     <lynse.test.excluded>long</lynse.test.excluded> <!-- Tags to skip, or "none". -->
@@ -209,23 +213,64 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <!--
+        The formatter runs once, in this parent module, on the sources of all modules. It must run on JDK 25 to parse them,
+        and formatter plugins use Maven's own JVM. So Ant lists the files, and the exec plugin starts the toolchain's JVM.
+      -->
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless.version}</version>
-        <configuration>
-          <java>
-            <includes><include>src/*/java/**/*.java</include></includes>
-            <importOrder/>
-            <indent><spaces>true</spaces><spacesPerTab>4</spacesPerTab></indent>
-            <trimTrailingWhitespace/>
-            <endWithNewline/>
-          </java>
-        </configuration>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <phase>process-sources</phase>
-            <goals><goal>check</goal></goals>
+            <id>prepare-start</id>
+            <inherited>false</inherited>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>list-sources</id>
+            <inherited>false</inherited>
+            <phase>verify</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <pathconvert property="sources" pathsep="${line.separator}">
+                  <fileset dir="${basedir}" includes="*/src/*/java/**/*.java"/>
+                  <map from="${basedir}${file.separator}" to=""/>
+                </pathconvert>
+                <echo file="${project.build.directory}/sources.txt" message="${sources}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec-plugin.version}</version>
+        <inherited>false</inherited>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.googlejavaformat</groupId>
+            <artifactId>google-java-format</artifactId>
+            <version>${google-java-format.version}</version>
+            <classifier>all-deps</classifier>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>google-java-format</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${lynse.format.skip}</skip>
+              <executable>java</executable>
+              <commandlineArgs>
+                -XX:+UseParallelGC -XX:TieredStopAtLevel=1 -jar "${settings.localRepository}/com/google/googlejavaformat/google-java-format/${google-java-format.version}/google-java-format-${google-java-format.version}-all-deps.jar"
+                --aosp ${lynse.format.mode} @target/sources.txt
+              </commandlineArgs>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -299,6 +344,13 @@
     </plugins>
   </build>
   <profiles>
+    <!-- "mvn -N -Pformat verify" formats all Java sources. -->
+    <profile>
+      <id>format</id>
+      <properties>
+        <lynse.format.mode>--replace</lynse.format.mode>
+      </properties>
+    </profile>
     <!-- Second tier: the integration tests that the first tier does not run, and the planted bugs. -->
     <profile>
       <id>integration</id>
@@ -337,6 +389,7 @@
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
       <properties>
+        <lynse.format.skip>true</lynse.format.skip>
         <it.test>none</it.test>
         <lynse.test.excluded>none</lynse.test.excluded>
         <lynse.it.tags>any() | none()</lynse.it.tags>
@@ -349,6 +402,7 @@
       <id>named-it</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
+        <lynse.format.skip>true</lynse.format.skip>
         <test>none</test>
         <lynse.test.excluded>none</lynse.test.excluded>
         <lynse.it.tags>any() | none()</lynse.it.tags>
@@ -360,7 +414,7 @@
     <profile>
       <id>prebuilt</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <lynse.format.skip>true</lynse.format.skip>
         <protobuf.skip>true</protobuf.skip>
         <maven.main.skip>true</maven.main.skip>
         <spring-boot.repackage.skip>true</spring-boot.repackage.skip>

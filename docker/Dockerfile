@@ -16,7 +16,7 @@ COPY . .
 # The antrun plugin only creates the class archives of bin/lynse. The last stage creates the image's own archive.
 RUN case "$PREBUILT_JARS" in \
       '') rm -rf lynse-*/target && \
-          mvn -Dmaven.test.skip -Dmaven.antrun.skip -Dspotless.check.skip \
+          mvn -Dmaven.test.skip -Dmaven.antrun.skip \
             -pl lynse-shard-service,lynse-coordinator-service,lynse-bench -am package ;; \
       1) ls lynse-*/target/*-app.jar lynse-bench/target/lynse-bench.jar || \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
