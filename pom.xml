@@ -142,7 +142,7 @@
             -->
             <execution>
               <id>prepare-start</id>
-              <phase>package</phase>
+              <phase>none</phase> <!-- Each service binds it to the package phase. -->
               <goals><goal>run</goal></goals>
               <configuration>
                 <target>
@@ -222,11 +222,6 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <inherited>false</inherited>
         <executions>
-          <execution>
-            <id>prepare-start</id>
-            <inherited>false</inherited>
-            <phase>none</phase>
-          </execution>
           <execution>
             <id>list-sources</id>
             <inherited>false</inherited>

@@ -38,6 +38,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution><id>prepare-start</id><phase>package</phase></execution></executions>
       </plugin>
     </plugins>
   </build>
