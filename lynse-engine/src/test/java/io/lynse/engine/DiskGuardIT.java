@@ -107,7 +107,7 @@ class DiskGuardIT {
         free.set(30 * MIB);
         Awaitility.await().until(lease::hasEnded);
         assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(1)))
-                .hasMessageContaining("for want of space");
+                .hasMessageContaining("low disk space");
     }
 
     @Test
@@ -118,7 +118,7 @@ class DiskGuardIT {
                             () ->
                                     receiver.begin(
                                             new CheckpointManifest(new Lsn(9), List.of(catalog))))
-                    .hasMessageContaining("no room");
+                    .hasMessageContaining("not enough disk space");
             free.set(102 * MIB);
             receiver.begin(new CheckpointManifest(new Lsn(9), List.of(catalog)));
             assertThat(receiver.bytesTotal()).isEqualTo(91 * MIB);

@@ -136,7 +136,8 @@ class EngineIT {
         assertThat(engine.bulkAdd(id, X)).isEqualTo(Ids.range(102, 1));
         engine.add(id, Ids.of(Long.MAX_VALUE), X);
         assertRejected(
-                () -> engine.bulkAdd(id, X), "no integer id is left above 9223372036854775807");
+                () -> engine.bulkAdd(id, X),
+                "no unused integer id remains above 9223372036854775807");
     }
 
     @Test
@@ -175,10 +176,10 @@ class EngineIT {
                 .containsExactly(Float.float16ToFloat(Float.floatToFloat16(0.1f)), 0);
         assertRejected(
                 () -> engine.add(id, Ids.of(2), new float[] {1, 70_000}),
-                "the value 70000.0 of row 0 is beyond float16");
+                "the value 70000.0 of row 0 is out of range for float16");
         assertRejected(
                 () -> engine.add(id, Ids.of(2), new float[] {1, -65_520}),
-                "the value -65520.0 of row 0 is beyond float16");
+                "the value -65520.0 of row 0 is out of range for float16");
         engine.upsert(id, Ids.of(1), new float[] {65_519.99f, -1e-8f});
         assertThat(rows(id).vectors().row(0)).containsExactly(65_504, -0f);
     }
@@ -256,7 +257,7 @@ class EngineIT {
                                                 .setCollection("c")))
                 .hasMessage("Database not found: none");
         assertThatThrownBy(() -> engine.create(again.setCollection("other")))
-                .hasMessageContaining("was given to another collection");
+                .hasMessageContaining("is already assigned to another collection");
         assertThat(engine.engine().catalog().collections("db").stream().map(CollectionInfo::name))
                 .containsExactly(new CollectionName("db", "c"));
     }

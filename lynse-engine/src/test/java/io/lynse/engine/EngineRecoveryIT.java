@@ -95,7 +95,8 @@ class EngineRecoveryIT {
             engine.engine().checkpoint();
             engine.reopen();
             assertThatThrownBy(() -> create(engine, 3, "again"))
-                    .hasMessageContaining("collection id 3 was given to another collection");
+                    .hasMessageContaining(
+                            "collection id 3 is already assigned to another collection");
             create(engine, 4, "overtaken");
         }
     }
@@ -188,13 +189,13 @@ class EngineRecoveryIT {
         try (var engine = new TestEngine(temporary)) {
             assertUnavailable(
                     () -> engine.engine().search(bad, ALL),
-                    collectionDirectory(temporary, bad) + " cannot be used: they are missing");
-            assertUnavailable(() -> engine.bulkAdd(bad, X), "they are missing");
+                    collectionDirectory(temporary, bad) + ": the files are missing");
+            assertUnavailable(() -> engine.bulkAdd(bad, X), "the files are missing");
             assertThat(engine.engine().search(good, ALL).size()).isEqualTo(1);
             engine.bulkAdd(good, X);
             engine.engine().checkpoint();
             engine.reopen();
-            assertUnavailable(() -> engine.engine().stats(bad, false), "they are missing");
+            assertUnavailable(() -> engine.engine().stats(bad, false), "the files are missing");
             assertThat(engine.engine().stats(good, false).rows()).isEqualTo(2);
             engine.drop(bad);
             engine.reopen();
@@ -261,8 +262,9 @@ class EngineRecoveryIT {
             flipBitInVectorFile(id);
             assertUnavailable(
                     () -> engine.engine().read(id, new RowSelection.Head(9), true, true),
-                    "is not what its hash says");
-            assertUnavailable(() -> engine.engine().search(id, ALL), "is not what its hash says");
+                    "does not match its stored hash");
+            assertUnavailable(
+                    () -> engine.engine().search(id, ALL), "does not match its stored hash");
         }
     }
 
@@ -363,9 +365,9 @@ class EngineRecoveryIT {
         byte[] content = Files.readAllBytes(catalog);
         content[content.length - 1] ^= 1;
         Files.write(catalog, content);
-        assertQuarantined(catalog.toString(), "its checksum does not fit", "restore " + temporary);
+        assertQuarantined(catalog.toString(), "checksum mismatch", "restore " + temporary);
         Files.write(catalog, new byte[3]);
-        assertQuarantined("it is no catalog");
+        assertQuarantined("invalid file header");
         content[content.length - 1] ^= 1;
         Files.write(catalog, content);
         new TestEngine(temporary).close();
@@ -380,7 +382,7 @@ class EngineRecoveryIT {
         byte[] content = Files.readAllBytes(segment);
         content[150] ^= 1; // inside the first entry
         Files.write(segment, content);
-        assertQuarantined("log damaged", segment.toString(), "at byte 128");
+        assertQuarantined("log is corrupt", segment.toString(), "at byte 128");
     }
 
     @Test

@@ -193,7 +193,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         e -> assertThat(e.error()).isInstanceOf(LynseError.NotFound.class))
-                .hasMessageContaining("given up");
+                .hasMessageContaining("expired because of its age");
     }
 
     @Test

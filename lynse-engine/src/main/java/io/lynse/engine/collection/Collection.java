@@ -152,11 +152,7 @@ public final class Collection implements AutoCloseable {
         closeQuietly(reader, cause);
         closeQuietly(files, cause);
         return new CollectionUnavailableException(
-                "cannot open the collection files in "
-                        + path
-                        + " cannot be used: "
-                        + cause.getMessage(),
-                cause);
+                "cannot open the collection files in " + path + ": " + cause.getMessage(), cause);
     }
 
     /**

@@ -104,7 +104,7 @@ class CorruptNodeIT {
             assertThat(problem)
                     .contains(
                             corrupt.toString(),
-                            "is damaged",
+                            "is corrupt",
                             "restore " + directory,
                             "empty directory");
             for (String path : List.of("/search", "/add", "/list_databases", "/show_collections")) {
@@ -242,7 +242,7 @@ class CorruptNodeIT {
                                         .isEqualTo(Status.Code.UNAVAILABLE);
                                 assertThat(Status.fromThrowable(rejected).getDescription())
                                         .isEqualTo(probe.getTrouble())
-                                        .contains("is damaged");
+                                        .contains("is corrupt");
                             });
         }
     }
