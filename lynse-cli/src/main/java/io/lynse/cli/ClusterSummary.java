@@ -47,14 +47,13 @@ final class ClusterSummary {
                                                         name,
                                                         text(collection, "dim"),
                                                         text(collection, "index_mode"))));
-        info.path("degraded_reasons")
-                .forEach(
-                        reason ->
-                                lines.add(
-                                        "degraded: "
-                                                + (reason.isString()
-                                                        ? reason.stringValue()
-                                                        : reason)));
+        // The two arrays are parallel. An older coordinator sends no codes.
+        JsonNode reasons = info.path("degraded_reasons");
+        JsonNode codes = info.path("degraded_codes");
+        for (int i = 0; i < reasons.size(); i++) {
+            String code = codes.has(i) ? "[" + text(codes.path(i)) + "] " : "";
+            lines.add("degraded: " + code + text(reasons.path(i)));
+        }
         return lines;
     }
 
@@ -68,7 +67,10 @@ final class ClusterSummary {
 
     private static String text(JsonNode object, String key) {
         JsonNode value = object.get(key);
-        if (value == null) return "?";
+        return value == null ? "?" : text(value);
+    }
+
+    private static String text(JsonNode value) {
         return value.isString() ? value.stringValue() : value.toString();
     }
 }

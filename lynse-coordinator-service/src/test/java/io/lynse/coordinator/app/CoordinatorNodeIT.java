@@ -129,8 +129,10 @@ class CoordinatorNodeIT {
         assertThat(params.at("/shard_groups/0/nodes/0/state").asString())
                 .isIn("suspect", "unhealthy");
         assertThat(params.at("/degraded").asBoolean()).isTrue();
-        assertThat(params.at("/degraded_reasons/0").asString())
-                .startsWith("shard group sg0 has no working primary");
+        assertThat(params.at("/degraded_reasons/0").asString()).contains("sg0");
+        assertThat(params.at("/degraded_codes/0").asString()).isEqualTo("primary_unavailable");
+        assertThat(params.at("/shard_groups/0/reason_code").asString())
+                .isEqualTo("primary_unavailable");
     }
 
     @Test
@@ -166,11 +168,13 @@ class CoordinatorNodeIT {
                                     .contains("cannot be reached");
                             assertThat(metadata.at("/degraded_reasons/0").asString())
                                     .contains("1 of 1");
+                            assertThat(metadata.at("/degraded_codes/0").asString())
+                                    .isEqualTo("metadata_no_quorum");
                             assertThat(
                                             get("/cluster_info", "sesame")
-                                                    .at("/params/degraded_reasons")
+                                                    .at("/params/degraded_codes")
                                                     .toString())
-                                    .contains("the cluster metadata cannot be changed");
+                                    .contains("metadata_no_quorum");
                         });
     }
 

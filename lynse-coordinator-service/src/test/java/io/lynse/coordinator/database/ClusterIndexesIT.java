@@ -81,7 +81,7 @@ class ClusterIndexesIT extends TwoGroupTestBase {
                                                 IndexMode.parse("FLAT-L2").orElseThrow(),
                                                 IndexParameters.NONE,
                                                 FakeCluster.expiringDeadline()))
-                .hasMessageContaining("no room")
+                .hasMessageContaining("not enough memory")
                 .hasMessageContaining("the change is committed to the metadata");
 
         var nearest = new Query(new float[] {1, 0}, new Query.Options(5, false, 0));
@@ -110,7 +110,7 @@ class ClusterIndexesIT extends TwoGroupTestBase {
     @Test
     void indexBuildContinuesAfterTheDeadline() {
         add(Ids.range(0, 20), vectors(20));
-        cluster.b.index(true, false, "building, 20 rows are scanned until it is done");
+        cluster.b.index(true, false, "building; 20 rows not indexed yet");
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(
                         () ->
@@ -126,7 +126,7 @@ class ClusterIndexesIT extends TwoGroupTestBase {
                                                                                 Duration.ofMillis(
                                                                                         1500))))
                                         .hasMessageContaining("the build continues")
-                                        .hasMessageContaining("building, 20 rows")
+                                        .hasMessageContaining("building; 20 rows")
                                         .extracting(failed -> ((LynseException) failed).error())
                                         .isInstanceOf(LynseError.OutcomeUnknown.class));
         assertThat(cluster.backend.catalog().describeCollection(DOCS).indexMode()).isEqualTo(HNSW);

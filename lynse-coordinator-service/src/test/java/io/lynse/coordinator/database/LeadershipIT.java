@@ -113,10 +113,10 @@ class LeadershipIT {
                         cluster.authority, cluster.leadership, cluster.groups, cluster.alarms);
         assertThatThrownBy(() -> reconciler.accept(FakeCluster.SG0))
                 .isInstanceOf(LynseException.class)
-                .hasMessageContaining("lease 0 was followed by lease 1");
+                .hasMessageContaining("lease 0 was superseded by lease 1");
         assertThatThrownBy(() -> cluster.backend.catalog().createDatabase("db2", false, deadline))
                 .isInstanceOf(LynseException.class)
-                .hasMessageContaining("lease 0 was followed by lease 1");
+                .hasMessageContaining("lease 0 was superseded by lease 1");
         assertThat(cluster.a.names()).isEmpty();
         cluster.authority.propose(new Command.AcquireLease(OTHER, LeaseEpoch.NONE, 0), deadline);
         cluster.leadership.set(new LeaseEpoch(1));

@@ -152,8 +152,8 @@ class NodeProbeIT {
 
     @ParameterizedTest
     @CsvSource({
-        "https, WRONG_CERTIFICATE, it shows no certificate",
-        "http, WRONG_VERSION, it speaks another version of the protocol"
+        "https, WRONG_CERTIFICATE, the node does not use TLS",
+        "http, WRONG_VERSION, the node uses an incompatible protocol version"
     })
     void reportsIncompatibleGrpcServer(String scheme, NodeState state, String reason)
             throws IOException {

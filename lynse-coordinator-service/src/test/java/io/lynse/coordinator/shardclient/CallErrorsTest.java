@@ -124,17 +124,17 @@ class CallErrorsTest {
                             new ConnectException(
                                     "finishConnect(..) failed: Connection refused:"
                                             + " a/10.0.0.1:17638"),
-                            "Connection refused, nobody listens there"),
+                            "Connection refused: no process is listening"),
                     arguments(
                             new ConnectException(
                                     "connection timed out after 20000 ms: a/10.0.0.1:17638"),
-                            "no connection was made in time"),
+                            "connection timed out"),
                     arguments(
                             new NoRouteToHostException(
                                     "finishConnect(..) failed: No route to host"),
-                            "there is no route to its machine"),
-                    arguments(new UnknownHostException("a"), "its host name is not known here"),
-                    arguments(new UnresolvedAddressException(), "its host name is not known here"),
+                            "no route to host"),
+                    arguments(new UnknownHostException("a"), "the host name cannot be resolved"),
+                    arguments(new UnresolvedAddressException(), "the host name cannot be resolved"),
                     arguments(
                             new IOException("Connection reset by peer"),
                             "Connection reset by peer"));

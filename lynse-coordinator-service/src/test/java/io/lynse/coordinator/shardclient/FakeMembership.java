@@ -130,7 +130,10 @@ final class FakeMembership {
         if (fence.getUnderLease() < lease) {
             throw new LynseException(
                     new LynseError.Conflict(
-                            "lease " + fence.getUnderLease() + " was followed by lease " + lease));
+                            "lease "
+                                    + fence.getUnderLease()
+                                    + " was superseded by lease "
+                                    + lease));
         }
         lease = fence.getUnderLease();
     }
@@ -139,7 +142,7 @@ final class FakeMembership {
     void checkCanWrite(Fence fence) {
         check(fence);
         if (leadingEpoch != seenEpoch) {
-            throw new LynseException(new LynseError.NotPrimary(group(), "it was restarted"));
+            throw new LynseException(new LynseError.NotPrimary(group(), "the node was restarted"));
         }
     }
 }

@@ -257,7 +257,8 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                     new LynseError.NotPrimary(membership.group(), "injected rejection"));
         }
         if (fault == Fault.OVERLOADED) {
-            throw new LynseException(new LynseError.Overloaded("no room", Duration.ofSeconds(1)));
+            throw new LynseException(
+                    new LynseError.Overloaded("not enough memory", Duration.ofSeconds(1)));
         }
         membership.checkCanWrite(header.getFence());
         if (header.getEntryBytes() != body.size()) {

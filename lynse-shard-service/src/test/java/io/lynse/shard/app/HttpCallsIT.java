@@ -117,7 +117,7 @@ class HttpCallsIT {
                             "Probe",
                             new byte[] {7, 7},
                             400,
-                            "body: a frame cannot begin with 7"),
+                            "body: invalid gRPC-Web frame flags: 7"),
                     arguments(
                             "a truncated frame",
                             "Probe",
