@@ -287,8 +287,11 @@ final class FlushCycle implements MemtableBudget.Holder {
         } finally {
             flushing = false;
             changed.signalAll();
-            if (owner.isOpen()) scheduleNext();
-            lock.unlock();
+            try {
+                if (owner.isOpen()) scheduleNext();
+            } finally {
+                lock.unlock();
+            }
         }
     }
 
