@@ -425,12 +425,10 @@ public sealed interface Decision {
     private static Decision whileHeld(
             LeaseImage lease, LeaseImage.Holder holder, LeaseEpoch epoch, LeaseImage next) {
         if (!lease.isHeld(holder, epoch)) {
+            String state = lease.holder() == null ? "not held" : "held by " + lease.holder();
             return rejected(
                     new LynseError.Conflict(
-                            "the lease is held by "
-                                    + lease.holder()
-                                    + " in epoch "
-                                    + lease.epoch()));
+                            "the lease is " + state + " in epoch " + lease.epoch()));
         }
         return accepted(new MetadataRecord.LeaseChanged(next));
     }

@@ -115,7 +115,7 @@ class LeadershipTest {
                             "a released lease cannot be renewed",
                             RELEASED,
                             new Command.RenewLease(C1, FIRST),
-                            conflict("the lease is held by null in epoch 1")),
+                            conflict("the lease is not held in epoch 1")),
                     arguments(
                             "the holder releases the lease",
                             HELD,
