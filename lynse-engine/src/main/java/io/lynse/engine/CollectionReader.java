@@ -58,7 +58,7 @@ final class CollectionReader {
     private final Supplier<Catalog> catalog;
     private final OpenCollections collections;
     private final Searcher searcher;
-    private final QuantizedVectorCache copies;
+    private final QuantizedVectorCache quantizedVectors;
     private final ComputePool pool;
     private final FilterCache filters = new FilterCache();
 
@@ -66,12 +66,12 @@ final class CollectionReader {
             Supplier<Catalog> catalog,
             OpenCollections collections,
             Searcher searcher,
-            QuantizedVectorCache copies,
+            QuantizedVectorCache quantizedVectors,
             ComputePool pool) {
         this.catalog = catalog;
         this.collections = collections;
         this.searcher = searcher;
-        this.copies = copies;
+        this.quantizedVectors = quantizedVectors;
         this.pool = pool;
     }
 
@@ -208,10 +208,10 @@ final class CollectionReader {
     }
 
     ScanCost scanCost(CollectionId id) {
-        return withView(id, (info, view) -> copies.cost(view));
+        return withView(id, (info, view) -> quantizedVectors.cost(view));
     }
 
-    IndexStats indexFigures(CollectionId id) {
+    IndexStats indexStats(CollectionId id) {
         return withView(
                 id,
                 (info, view) -> {

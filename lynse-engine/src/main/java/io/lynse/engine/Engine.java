@@ -147,7 +147,7 @@ public final class Engine implements AutoCloseable {
         return store().dataset(VectorDataset.class);
     }
 
-    /** Returns the storage below this engine: all that replication needs. */
+    /** Returns this engine's storage layer, which is all that replication needs. */
     public LocalReplica storage() {
         return replica;
     }
@@ -380,7 +380,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public IndexStats indexStats(CollectionId id) {
-        return dataset().reads.indexFigures(id);
+        return dataset().reads.indexStats(id);
     }
 
     /**

@@ -39,7 +39,7 @@ import java.util.function.Function;
 /** The vector collections of one replica, as the state machine of its store. */
 final class VectorDataset implements Dataset {
 
-    private static final String WARM_UP_FOLDER = "warm-up";
+    private static final String WARM_UP_DIRECTORY = "warm-up";
 
     final OpenCollections collections;
     final CollectionReader reads;
@@ -49,7 +49,7 @@ final class VectorDataset implements Dataset {
     private final CollectionUpdates updates;
     private final TaskGroup verifications;
     private final RowChecksums checksums = new RowChecksums();
-    private final @Nullable Path warmUpFolder; // null: warm-up is disabled
+    private final @Nullable Path warmUpDirectory; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
 
     VectorDataset(
@@ -76,7 +76,7 @@ final class VectorDataset implements Dataset {
                         resources.searcher,
                         resources.quantizedVectors,
                         resources.searchPool);
-        warmUpFolder = settings.warmUp() ? directory.resolve(WARM_UP_FOLDER) : null;
+        warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 
     void openCollections(Map<CollectionId, Lsn> flushed) {
@@ -92,10 +92,10 @@ final class VectorDataset implements Dataset {
         indexing.onGraphBuilt(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
-        if (warmUpFolder != null && resources.warmUpPermit.tryAcquire()) {
+        if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
-                            warmUpFolder,
+                            warmUpDirectory,
                             IdleCpuDetector.ofThisMachine(),
                             host.hasNewEntries(),
                             resources.quantizedVectors::startWarmUp);
@@ -147,9 +147,9 @@ final class VectorDataset implements Dataset {
     }
 
     @Override
-    public boolean scrub(ScrubRateLimiter pace) {
+    public boolean scrub(ScrubRateLimiter rateLimiter) {
         boolean intact = true;
-        for (Collection each : collections.all()) intact &= each.scrub(pace);
+        for (Collection each : collections.all()) intact &= each.scrub(rateLimiter);
         return intact;
     }
 

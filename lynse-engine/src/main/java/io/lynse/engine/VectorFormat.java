@@ -73,24 +73,24 @@ final class VectorFormat implements DatasetFormat {
     }
 
     @Override
-    public void restoreCommit(Path folder, long generation, Lsn committed) {
-        Collection.rollBack(folder, generation, committed);
+    public void restoreCommit(Path directory, long generation, Lsn committed) {
+        Collection.rollBack(directory, generation, committed);
     }
 
     @Override
-    public void deleteFolder(Path folder) {
-        Collection.delete(folder);
+    public void deleteFolder(Path directory) {
+        Collection.delete(directory);
     }
 
     @Override
     public void verifyFolder(
-            Path folder,
+            Path directory,
             DatasetCatalog catalog,
             CollectionId id,
             Lsn flushed,
             BooleanSupplier cancelled)
             throws IOException {
         CollectionInfo info = catalog.describe(id).orElseThrow();
-        Collection.check(folder, info.dimension(), info.elementType(), flushed, cancelled);
+        Collection.check(directory, info.dimension(), info.elementType(), flushed, cancelled);
     }
 }

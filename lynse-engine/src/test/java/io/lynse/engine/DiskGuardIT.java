@@ -103,7 +103,7 @@ class DiskGuardIT {
 
     @Test
     void revokesSnapshotLeaseWhenDiskIsLow() {
-        SnapshotLease lease = engine.storage().leaseSnapshot(new NodeId("taker"));
+        SnapshotLease lease = engine.storage().leaseSnapshot(new NodeId("receiver"));
         free.set(30 * MIB);
         Awaitility.await().until(lease::hasEnded);
         assertThatThrownBy(() -> lease.read(0, 0, ByteBuffer.allocate(1)))

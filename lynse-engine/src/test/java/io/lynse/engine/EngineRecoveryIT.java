@@ -220,7 +220,7 @@ class EngineRecoveryIT {
         try (var engine = new TestEngine(temporary)) {
             assertUnavailable(
                     () -> engine.engine().search(id, ALL),
-                    collectionDirectory(temporary, id) + " cannot be used");
+                    "cannot open the collection files in " + collectionDirectory(temporary, id));
         }
     }
 

@@ -48,8 +48,8 @@ final class FlushGate implements FlushObserver {
                                 closeAt(phase);
                                 change.run();
                             }
-                            requestFlush.run(); // request again, in case an earlier flush has just
-                            // ended
+                            // Request again, in case an earlier flush has just ended.
+                            requestFlush.run();
                             return isHolding();
                         });
     }

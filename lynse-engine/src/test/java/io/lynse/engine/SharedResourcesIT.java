@@ -42,7 +42,7 @@ class SharedResourcesIT {
     private static final FlushThresholds NO_OWN_FLUSH =
             new FlushThresholds(Integer.MAX_VALUE, 1 << 30, Long.MAX_VALUE, Duration.ofDays(1));
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final List<TestEngine> engines = new ArrayList<>();
     private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
@@ -50,7 +50,7 @@ class SharedResourcesIT {
 
     @BeforeEach
     void createResources() {
-        resources = new EngineResources(settings(folder));
+        resources = new EngineResources(settings(directory));
     }
 
     @AfterEach
@@ -163,7 +163,7 @@ class SharedResourcesIT {
 
     private TestEngine open() {
         var engine =
-                new TestEngine(settings(folder.resolve("engine-" + engines.size())), resources);
+                new TestEngine(settings(directory.resolve("engine-" + engines.size())), resources);
         engines.add(engine);
         return engine;
     }

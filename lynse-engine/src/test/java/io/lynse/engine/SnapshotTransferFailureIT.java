@@ -113,7 +113,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                             .max(Comparator.comparingLong(CheckpointFile::bytes))
                             .orElseThrow();
             flipBit(
-                    temporary.resolve("taker/incoming/files").resolve(corrupt.path()),
+                    temporary.resolve("receiver/incoming/files").resolve(corrupt.path()),
                     corrupt.bytes() / 3);
             transfer.begin(lease.manifest());
             assertThat(transfer.missing())
@@ -131,7 +131,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
                             .filter(file -> file.path().endsWith(".vec"))
                             .findFirst()
                             .orElseThrow();
-            flipBit(temporary.resolve("giver").resolve(vectors.path()), vectors.bytes() / 2);
+            flipBit(temporary.resolve("source").resolve(vectors.path()), vectors.bytes() / 2);
             transfer.begin(lease.manifest());
             int file = lease.manifest().files().indexOf(vectors);
             ByteBuffer content = ByteBuffer.allocate((int) vectors.bytes());
@@ -174,7 +174,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
             assertThat(transfer.verify(() -> true)).isNull();
             transfer.discard();
         }
-        assertThat(temporary.resolve("taker/incoming")).doesNotExist();
+        assertThat(temporary.resolve("receiver/incoming")).doesNotExist();
         assertSameContents();
     }
 
@@ -182,7 +182,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
     void expiredLeaseRejectsReads() throws IOException {
         sourceNode.close();
         var settings =
-                EngineSettings.of(temporary.resolve("giver"))
+                EngineSettings.of(temporary.resolve("source"))
                         .withRetention(new RetentionLimits(1 << 20, Duration.ofMillis(1)))
                         .withCheckpointInterval(Duration.ofMillis(20));
         sourceNode = new TestEngine(settings, SMALL_SEGMENTS, FlushObserver.NONE);
@@ -201,14 +201,14 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
         sourceNode.engine().checkpoint();
         sourceNode.close();
         try (var files =
-                Files.list(temporary.resolve("giver/collections").resolve(float16.toString()))) {
+                Files.list(temporary.resolve("source/collections").resolve(float16.toString()))) {
             for (Path file : files.filter(path -> path.toString().endsWith(".vec")).toList()) {
                 flipBit(file, 64);
             }
         }
         sourceNode =
                 new TestEngine(
-                        EngineSettings.of(temporary.resolve("giver")),
+                        EngineSettings.of(temporary.resolve("source")),
                         SMALL_SEGMENTS,
                         FlushObserver.NONE);
         assertThatThrownBy(() -> sourceNode.engine().storage().leaseSnapshot(receiver.nodeId()))
@@ -246,7 +246,7 @@ class SnapshotTransferFailureIT extends SnapshotTransferFixture {
             transfer.begin(lease.manifest());
             SnapshotTransfers.fetch(lease, transfer, 100_000);
         }
-        Path incoming = temporary.resolve("taker/incoming");
+        Path incoming = temporary.resolve("receiver/incoming");
         reopenReceiver();
         assertThat(incoming).as("a recent transfer may be resumed").exists();
         try (var all = Files.walk(incoming)) {

@@ -46,10 +46,11 @@ abstract class SnapshotTransferFixture {
     void setUp() {
         sourceNode =
                 new TestEngine(
-                        EngineSettings.of(temporary.resolve("giver")),
+                        EngineSettings.of(temporary.resolve("source")),
                         SMALL_SEGMENTS,
                         FlushObserver.NONE);
-        receiver = TestEngine.open(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS);
+        receiver =
+                TestEngine.open(EngineSettings.of(temporary.resolve("receiver")), SMALL_SEGMENTS);
         plain = sourceNode.create("plain");
         float16 = sourceNode.create("half", DIMENSION, ElementType.FLOAT16);
         graph = sourceNode.create("graph");
@@ -72,7 +73,8 @@ abstract class SnapshotTransferFixture {
 
     Engine reopenReceiver() {
         receiver.close();
-        receiver = TestEngine.open(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS);
+        receiver =
+                TestEngine.open(EngineSettings.of(temporary.resolve("receiver")), SMALL_SEGMENTS);
         return receiver;
     }
 

@@ -157,7 +157,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
         receiver.close();
         var other =
                 new TestEngine(
-                        EngineSettings.of(temporary.resolve("taker")),
+                        EngineSettings.of(temporary.resolve("receiver")),
                         SMALL_SEGMENTS,
                         FlushObserver.NONE);
         CollectionId id = other.create("some");
@@ -174,8 +174,9 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
     void quarantinedNodeCanBeRebuilt() throws IOException {
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         receiver.close();
-        flipBit(temporary.resolve("taker/catalog"), 20);
-        receiver = TestEngine.open(EngineSettings.of(temporary.resolve("taker")), SMALL_SEGMENTS);
+        flipBit(temporary.resolve("receiver/catalog"), 20);
+        receiver =
+                TestEngine.open(EngineSettings.of(temporary.resolve("receiver")), SMALL_SEGMENTS);
         assertThat(receiver.quarantine()).contains("catalog");
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         assertThat(receiver.quarantine()).isNull();

@@ -91,8 +91,8 @@ public final class RequestMemory implements AutoCloseable {
                 blocks.add(new Block(block, arena));
             }
             return block;
-        } catch (
-                OutOfMemoryError outOfMemory) { // the system has less memory than the budget allows
+        } catch (OutOfMemoryError outOfMemory) {
+            // The system has less memory than the budget allows.
             arena.close();
             share.shrink(bytes);
             throw new LynseException(

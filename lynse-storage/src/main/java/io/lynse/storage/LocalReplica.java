@@ -138,8 +138,8 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     /**
-     * Returns why this replica was abandoned, or null. The state survives restarts until a snapshot
-     * is installed.
+     * Returns why this replica's data is marked for rebuild, or null if it is not. The marker
+     * survives restarts until a snapshot is installed.
      */
     public @Nullable RebuildMarker abandonment() {
         return opened.rebuildMarker();
@@ -156,14 +156,15 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     /**
-     * Takes a checkpoint that another node copies while this one goes on. It is kept until it is
-     * closed, lapses by its age ({@link io.lynse.storage.log.RetentionLimits#pinAgeMax}) or for
-     * want of space, or this engine is closed. Blocks, for as long as it takes to write what is not
-     * in files yet.
+     * Takes a checkpoint that another node can copy while this one keeps running. The lease ends
+     * when it is closed, when it reaches {@link io.lynse.storage.log.RetentionLimits#pinAgeMax},
+     * when disk space runs low, or when this replica closes. Blocks until all applied data is
+     * flushed.
      *
-     * @param receiverId whose copy it will be, for people
-     * @throws LynseException Unavailable: a collection is unavailable here, so that a copy would
-     *     lack it, or there is no room
+     * @param receiverId the receiving node, for diagnostics
+     * @throws LynseException Unavailable if the disk is full, if this replica is quarantined or
+     *     marked for rebuild, or if a collection is unavailable and the snapshot would be
+     *     incomplete
      */
     public SnapshotLease leaseSnapshot(NodeId receiverId) {
         OpenedDirectory current = opened;
@@ -220,11 +221,11 @@ public final class LocalReplica implements AutoCloseable {
      */
     public synchronized void markForRebuild(RebuildMarker marker) {
         requireOpen();
-        opened = opened.rebuildMarker(marker);
+        opened = opened.markForRebuild(marker);
     }
 
     /**
-     * Replaces all of this node's data with a fetched and verified snapshot. The engine then
+     * Replaces all of this node's data with a fetched and verified snapshot. The replica then
      * continues as a shard group member, whatever it was before. The node id and membership are
      * kept. After a crash, the node has either all old or all new data.
      *
@@ -234,7 +235,7 @@ public final class LocalReplica implements AutoCloseable {
      *
      * @throws IllegalStateException if the snapshot has not been verified
      * @throws java.io.UncheckedIOException on an I/O error. Before the commit point, nothing has
-     *     changed. After it, the engine is quarantined until a restart completes the installation.
+     *     changed. After it, the replica is quarantined until a restart completes the installation.
      */
     public synchronized void install(SnapshotReceiver fetched) {
         requireOpen();

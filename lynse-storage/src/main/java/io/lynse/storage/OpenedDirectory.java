@@ -67,7 +67,7 @@ record OpenedDirectory(
     }
 
     /** Durably marks the data for rebuild. It is still served, and its log is no longer trimmed. */
-    OpenedDirectory rebuildMarker(RebuildMarker marker) {
+    OpenedDirectory markForRebuild(RebuildMarker marker) {
         marker.write(directory);
         if (store != null) store.checkpoints.disableTrimming();
         log.atWarn()

@@ -137,20 +137,20 @@ public final class Store implements AutoCloseable {
         Dataset dataset = null;
         CommitTracker commitTracker = null;
         try {
-            Path logFolder = directory.resolve(DirectoryLayout.LOG);
+            Path logDirectory = directory.resolve(DirectoryLayout.LOG);
             var catalogFile = new CatalogFile(directory.resolve(DirectoryLayout.CATALOG), format);
             var pinnedFile = new CatalogFile(directory.resolve(PinnedCheckpoint.FILE), format);
             CopiedDirectory.restore(
                     directory,
                     format,
                     logSettings,
-                    logFolder,
+                    logDirectory,
                     directory.resolve(DirectoryLayout.COLLECTIONS),
                     catalogFile,
                     pinnedFile);
             pinnedFile.delete(); // before the files that it references are deleted
             CatalogFile.Content found = catalogFile.read();
-            wal = WriteAheadLog.open(logFolder, logSettings, found.covered().next());
+            wal = WriteAheadLog.open(logDirectory, logSettings, found.covered().next());
             // Must precede deleting orphans: without the catalog, every collection looks orphaned.
             LogReplay.verifyLogCoversCatalog(wal, found.state());
             dataset = format.open(directory, found.state().catalog(), found.flushedLsns());
@@ -303,11 +303,12 @@ public final class Store implements AutoCloseable {
     }
 
     private void reopenAfterDiskFull() {
-        Lsn onApplied = applier.appliedLsn();
-        // Do not start earlier: the duplicate markers of earlier entries may have been discarded,
-        // so duplicates would be applied twice.
+        Lsn applied = applier.appliedLsn();
+        // The replay must not start earlier. The duplicate markers of earlier entries may have been
+        // discarded, so duplicates would be applied twice.
         dataset.reopenAfterDiskFull(
-                onApplied, held -> LogReplay.catchUp(wal, format, applier, held.next(), onApplied));
+                applied,
+                complete -> LogReplay.catchUp(wal, format, applier, complete.next(), applied));
     }
 
     private static void closeQuietly(@Nullable AutoCloseable opened, Exception primaryFailure) {

@@ -87,11 +87,11 @@ public final class CollectionUpdates {
                 case VectorOperation.DropCollection(var id) -> dropCollection(lsn, id);
                 case VectorOperation.UpdateCollection update -> updateCollection(update);
             };
-        } catch (LynseException refused) {
-            if (refused.getCause() instanceof CollectionUnavailableException unavailable) {
+        } catch (LynseException rejected) {
+            if (rejected.getCause() instanceof CollectionUnavailableException unavailable) {
                 throw unavailable;
             }
-            return new Rejected(refused.error());
+            return new Rejected(rejected.error());
         }
     }
 
@@ -102,7 +102,7 @@ public final class CollectionUpdates {
         int dimension = record.dimensionAt(lsn);
         int batchDimension = batch.vectors().dimension();
         if (batch.count() > 0 && dimension > 0 && batchDimension != dimension) {
-            throw refused(
+            throw invalid(
                     "vectors",
                     "Dimension mismatch: expected " + dimension + ", got " + batchDimension);
         }
@@ -196,7 +196,7 @@ public final class CollectionUpdates {
         return record;
     }
 
-    private static LynseException refused(String field, String reason) {
+    private static LynseException invalid(String field, String reason) {
         return new LynseException(LynseError.invalid(field, reason));
     }
 }

@@ -37,7 +37,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Decodes log payloads into {@link DecodedEntry} entries. Large values remain views of the input
+ * Decodes log payloads into {@link DecodedEntry} values. Large values remain views of the input
  * buffer. Stateless.
  */
 public final class EntryDecoder {
@@ -48,7 +48,7 @@ public final class EntryDecoder {
     private EntryDecoder() {}
 
     /**
-     * Decodes a payload for submission. A malformed payload gives an {@link
+     * Decodes a payload for submission. A malformed payload gives a {@link
      * VectorOperation.Malformed}.
      */
     public static ParsedEntry parse(int type, int version, ByteBuffer payload) {

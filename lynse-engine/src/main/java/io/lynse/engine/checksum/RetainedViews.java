@@ -67,13 +67,13 @@ public final class RetainedViews implements Dataset.ChecksumView {
     private @Nullable RowChecksum checksum(Collection collection, ReadView view) {
         try {
             return sums.compute(view);
-        } catch (CorruptIndexException damage) {
-            collection.reportCorruption(damage);
+        } catch (CorruptIndexException corruption) {
+            collection.reportCorruption(corruption);
         } catch (IOException | RuntimeException unreadable) {
             log.atWarn()
                     .addKeyValue("collection", collection.id())
                     .setCause(unreadable)
-                    .log("rows not summed up");
+                    .log("failed to compute row checksum");
         }
         return null;
     }

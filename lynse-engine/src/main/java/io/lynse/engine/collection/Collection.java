@@ -32,17 +32,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * One collection of this node. Entries are applied to it by one thread in LSN order; each is
- * applied once, because an entry that it already holds is left out. Reads run beside that, each on
- * one {@link ReadView}, and wait for nothing.
+ * One collection on this node. A single thread applies entries in LSN order. Each entry is applied
+ * once, because entries that the collection already contains are skipped. Reads run concurrently,
+ * each on one {@link ReadView}, and never block.
  *
- * <p>What is applied goes into the {@linkplain io.lynse.engine.memtable.Memtable recent rows}, and
- * a view that shows it is published with one write; {@link FlushCycle} brings it to Lucene behind
- * everybody's back.
+ * <p>An applied entry goes into the {@linkplain io.lynse.engine.memtable.Memtable memtable}, and
+ * one volatile write publishes a view that includes it. {@link FlushCycle} flushes the memtable to
+ * Lucene in the background.
  *
- * <p>When Lucene or the disk fails, memory and files may disagree. The collection then answers
- * nothing more and says why; its committed files and the log still have everything, so opening it
- * again repairs what can be repaired.
+ * <p>After a Lucene or disk failure, memory and files may disagree. The collection then rejects
+ * every request and reports the cause. The last commit and the log still contain all data, so
+ * reopening the collection recovers it unless those files are corrupt.
  */
 public final class Collection implements AutoCloseable {
 
@@ -136,8 +136,8 @@ public final class Collection implements AutoCloseable {
             throw openFailure(path, reader, files, cause);
         } catch (InternalError unreadable) {
             throw openFailure(path, reader, files, new MappedReadFailure(unreadable));
-        } catch (Error cause) { // For example, out of memory. Release the files so that the next
-            // attempt can open them.
+        } catch (Error cause) {
+            // For example, out of memory. Release the files so that the next attempt can open them.
             closeQuietly(reader, new IOException(cause));
             closeQuietly(files, new IOException(cause));
             throw cause;

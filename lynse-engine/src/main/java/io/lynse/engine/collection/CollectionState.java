@@ -190,8 +190,9 @@ final class CollectionState implements FlushCycle.Owner {
             throw markFailed(cause);
         } catch (InternalError unreadable) {
             throw markFailed(new MappedReadFailure(unreadable));
-        } catch (Error cause) { // For example, out of memory. The entry may be partially applied,
-            // so no checkpoint may include these rows.
+        } catch (Error cause) {
+            // For example, out of memory. The entry may be partially applied, so no checkpoint may
+            // include these rows.
             markFailed(cause);
             throw cause;
         } finally {

@@ -54,7 +54,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     private final IndexScheduler indexScheduler;
     private final long verifyOnOpenBytes;
     private final Map<CollectionId, Collection> open = new ConcurrentHashMap<>();
-    private final Map<CollectionId, FailedCollection> broken = new ConcurrentHashMap<>();
+    private final Map<CollectionId, FailedCollection> failed = new ConcurrentHashMap<>();
     // Reopened collections that have not replayed the log yet.
     private final Map<CollectionId, Lsn> awaitingReplay = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Dropped> dropped = new ConcurrentLinkedQueue<>();
@@ -102,37 +102,37 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     @Override
     public void markUnavailable(
-            CollectionId id, Lsn flushedLsn, CollectionUnavailableException why) {
+            CollectionId id, Lsn flushedLsn, CollectionUnavailableException failure) {
         // Record this first, so that a concurrent lookup does not report NotFound.
-        broken.put(id, new FailedCollection(why, flushedLsn));
+        failed.put(id, new FailedCollection(failure, flushedLsn));
         Collection previous = open.remove(id);
         if (previous != null) previous.close();
         log.atError()
                 .addKeyValue("collection", id)
                 .addKeyValue("path", directory(id))
-                .setCause(why)
+                .setCause(failure)
                 .log("collection unavailable");
     }
 
     /** Returns whether any collection is unavailable because the disk was full. */
     public boolean anyFailedOnFullDisk() {
         return open.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.failure()))
-                || broken.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
+                || failed.values().stream().anyMatch(found -> DiskFull.isCauseOf(found.cause));
     }
 
     /**
-     * Opens those collections again, as a restart would: what their files lack must then be applied
-     * again.
+     * Reopens the collections that failed on a full disk, as a restart would. The caller must then
+     * replay the entries that their files lack.
      *
      * @param applied the last applied entry
-     * @return the last entry that each of them holds
+     * @return the LSN up to which all reopened collections are complete
      */
     public Lsn reopenAfterDiskFull(CatalogImage catalog, Lsn applied) {
         Lsn lowest = applied;
         for (CollectionRecord record : catalog.records()) {
             CollectionId id = record.info().id();
             Collection previous = open.get(id);
-            FailedCollection unavailable = broken.get(id);
+            FailedCollection unavailable = failed.get(id);
             if (!DiskFull.isCauseOf(
                     previous != null
                             ? previous.failure()
@@ -143,7 +143,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
             if (previous != null) previous.close();
             awaitingReplay.put(id, flushedLsn);
             open(record, flushedLsn);
-            if (open.containsKey(id)) broken.remove(id);
+            if (open.containsKey(id)) failed.remove(id);
             lowest =
                     Collections.min(
                             List.of(
@@ -152,7 +152,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                                             .covered(appliedLsn(id))));
             log.atInfo()
                     .addKeyValue("collection", id)
-                    .addKeyValue("folded_lsn", flushedLsn)
+                    .addKeyValue("flushed_lsn", flushedLsn)
                     .log("reopened collection after disk space was freed");
         }
         return lowest;
@@ -210,22 +210,22 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     /**
-     * Closes a dropped collection. Its folder goes when {@link #deleteDroppedFolders} is told that
-     * the catalog on disk knows of it.
+     * Closes a dropped collection. {@link #deleteDroppedFolders} deletes its directory once the
+     * catalog on disk includes the drop.
      */
     public void drop(CollectionRecord record, Lsn lsn) {
         CollectionId id = record.info().id();
         Collection previous = open.remove(id);
         if (previous != null) previous.close();
-        broken.remove(id);
+        failed.remove(id);
         dropped.add(new Dropped(record.created(), lsn, directory(id)));
     }
 
     @Override
-    public void deleteDroppedFolders(Lsn persisted, List<Lsn> held) {
+    public void deleteDroppedFolders(Lsn persisted, List<Lsn> retained) {
         for (Dropped candidate : List.copyOf(dropped)) {
             boolean isRetained =
-                    held.stream()
+                    retained.stream()
                             .anyMatch(
                                     lsn ->
                                             candidate.created.compareTo(lsn) <= 0
@@ -266,7 +266,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public Collection get(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found;
-        FailedCollection unavailable = broken.get(id);
+        FailedCollection unavailable = failed.get(id);
         if (unavailable == null && closed) {
             throw new LynseException(
                     new LynseError.Unavailable(
@@ -292,17 +292,17 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public @Nullable String unavailableReason(CollectionId id) {
         Collection found = open.get(id);
         if (found != null) return found.failure() == null ? null : found.failure().getMessage();
-        FailedCollection why = broken.get(id);
-        return why == null ? null : reason(id, why);
+        FailedCollection failure = failed.get(id);
+        return failure == null ? null : reason(id, failure);
     }
 
     /**
-     * As {@link #unavailableReason}, but not of a collection whose files are sound: it waits for
-     * room on the disk, or for a start with enough memory.
+     * Like {@link #unavailableReason}, but returns null if the files are intact and the collection
+     * only lacks disk space or memory.
      */
     public @Nullable String corruptionReason(CollectionId id) {
         Collection found = open.get(id);
-        FailedCollection unavailable = broken.get(id);
+        FailedCollection unavailable = failed.get(id);
         CollectionUnavailableException cause =
                 found != null ? found.failure() : unavailable != null ? unavailable.cause : null;
         return DiskFull.isCauseOf(cause) || isJvmError(cause) ? null : unavailableReason(id);
@@ -316,7 +316,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         for (Collection each : open.values()) {
             if (isJvmError(each.failure())) return unavailableReason(each.id());
         }
-        return broken.entrySet().stream()
+        return failed.entrySet().stream()
                 .filter(each -> isJvmError(each.getValue().cause))
                 .findFirst()
                 .map(each -> reason(each.getKey(), each.getValue()))
@@ -351,8 +351,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public Lsn flushedLsn(CollectionId id, Lsn applied) {
         Collection found = open.get(id);
         if (found != null) return found.flushedUpTo(applied);
-        FailedCollection why = broken.get(id);
-        return why == null ? Lsn.NONE : why.flushedLsn;
+        FailedCollection failure = failed.get(id);
+        return failure == null ? Lsn.NONE : failure.flushedLsn;
     }
 
     @Override
@@ -399,11 +399,11 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         indexScheduler.close();
     }
 
-    private static String reason(CollectionId id, FailedCollection broken) {
+    private static String reason(CollectionId id, FailedCollection failure) {
         String remedy =
-                DiskFull.isCauseOf(broken.cause)
+                DiskFull.isCauseOf(failure.cause)
                         ? "; it will be reopened when the disk has free space"
-                        : isJvmError(broken.cause)
+                        : isJvmError(failure.cause)
                                 ? "; restart the node to reopen it"
                                 : "; its files were left unchanged and other collections are still"
                                       + " served; restore the node's data directory from a backup,"
@@ -411,7 +411,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         return "collection "
                 + id
                 + " is unavailable on this node: "
-                + broken.cause.getMessage()
+                + failure.cause.getMessage()
                 + remedy;
     }
 

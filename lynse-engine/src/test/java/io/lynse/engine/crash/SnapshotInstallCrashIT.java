@@ -55,7 +55,7 @@ class SnapshotInstallCrashIT {
 
     @BeforeEach
     void prepare() {
-        source = new TestEngine(settings(temporary.resolve("giver")));
+        source = new TestEngine(settings(temporary.resolve("source")));
         collection = source.create("c");
         source.add(collection, Ids.range(0, 3), NEW);
         try (var old = new TestEngine(settings(temporary.resolve("old")))) {

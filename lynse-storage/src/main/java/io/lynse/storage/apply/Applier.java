@@ -65,46 +65,48 @@ public final class Applier {
      *     log and is applied when the collection is reopened.
      */
     ApplyResult apply(Lsn lsn, DecodedEntry decoded) {
-        return lsn.compareTo(appliedLsn) <= 0 ? applyAgain(lsn, decoded) : applyFirst(lsn, decoded);
+        return lsn.compareTo(appliedLsn) <= 0 ? reapply(lsn, decoded) : applyFirst(lsn, decoded);
     }
 
     private ApplyResult applyFirst(Lsn lsn, DecodedEntry decoded) {
         CachedResult earlier = memory.find(decoded.writeId(), lsn);
-        if (earlier != null) return repeat(lsn, decoded, earlier);
+        if (earlier != null) return applyDuplicate(lsn, decoded, earlier);
         Result result;
         try {
             result = dataset.apply(lsn, decoded.entry());
         } catch (CollectionUnavailableException unavailable) {
             memory.put(CachedResult.unresolved(lsn, decoded));
-            done(lsn, 0);
+            markApplied(lsn, 0);
             throw unavailable;
         }
         // Cache the result before the entry becomes visible as applied.
         memory.put(CachedResult.of(lsn, decoded, result));
-        done(lsn, decoded.entry().orderStamp());
+        markApplied(lsn, decoded.entry().orderStamp());
         return new ApplyResult(lsn, result);
     }
 
-    private ApplyResult repeat(Lsn lsn, DecodedEntry decoded, CachedResult earlier) {
+    private ApplyResult applyDuplicate(Lsn lsn, DecodedEntry decoded, CachedResult earlier) {
         memory.markDuplicate(lsn);
-        done(lsn, 0);
+        markApplied(lsn, 0);
         if (earlier.isUnresolved()) {
             throw new CollectionUnavailableException(
-                    "entry " + earlier.lsn() + ", which could not be applied",
+                    "this entry is a retry of entry "
+                            + earlier.lsn()
+                            + ", which could not be applied",
                     new IllegalStateException("unresolved"));
         }
         return earlier.resultFor(decoded, dataset.catalog()::describe);
     }
 
     /** Replays an entry that the catalog already includes, but its collection may not. */
-    private ApplyResult applyAgain(Lsn lsn, DecodedEntry decoded) {
+    private ApplyResult reapply(Lsn lsn, DecodedEntry decoded) {
         if (memory.isDuplicate(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
         Result result = dataset.reapply(lsn, decoded.entry());
         memory.resolve(CachedResult.of(lsn, decoded, result));
         return new ApplyResult(lsn, result);
     }
 
-    private void done(Lsn lsn, long clock) {
+    private void markApplied(Lsn lsn, long clock) {
         largestStamp = Math.max(largestStamp, clock); // before the LSN, which readers load first
         if (lsn.compareTo(appliedLsn) > 0) appliedLsn = lsn;
     }

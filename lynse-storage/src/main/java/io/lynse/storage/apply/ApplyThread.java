@@ -275,9 +275,8 @@ public final class ApplyThread implements DurabilityListener {
                 } else {
                     apply(next);
                 }
-            } catch (
-                    Throwable failed) { // Catch everything, because skipping an entry would leave a
-                // gap in the state.
+            } catch (Throwable failed) {
+                // Catch everything, because skipping an entry would leave a gap in the state.
                 String reason = fail(failed);
                 if (pending != null) submitted.fail(pending, outcomeUnknown(reason, failed));
             }

@@ -24,18 +24,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An engine's log as the replication protocol uses it: entries are appended here (by {@link
- * #append}) or taken over from another member, become durable, become committed when the protocol
- * says so, and are then applied. Only what is not committed can be removed. Safe for use by several
- * threads; calls that wait for the disk are marked.
+ * A replica's log as the replication protocol uses it. Entries are appended locally or received
+ * from another member. They become durable, are committed when the protocol decides so, and are
+ * then applied. Only uncommitted entries can be removed. This class is thread-safe. Methods that
+ * block on disk I/O say so.
  *
- * <p>This is the log itself, on disk. The {@code MemberLog} of the shard service's package {@code
- * replication} is what the pure protocol remembers of it; the shell around the protocol carries its
- * effects out here.
+ * <p>This is the log on disk. {@code MemberLog}, in the shard service, is the pure protocol's
+ * in-memory summary of it. The shell around the protocol executes the protocol's effects here.
  *
- * <p>Whether an entry may be taken over or committed is the protocol's to decide (fencing,
- * reconciliation, who has it); here it is upheld that LSNs have no gaps, that epochs never fall,
- * that what is committed stays, and that nothing else is applied.
+ * <p>The protocol decides whether an entry may be accepted or committed (fencing, reconciliation,
+ * acknowledgements). This class enforces that LSNs have no gaps, epochs never decrease, committed
+ * entries are never removed, and only committed entries are applied.
  */
 public final class ReplicatedLog {
 
@@ -88,9 +87,9 @@ public final class ReplicatedLog {
     }
 
     /**
-     * An entry turned out to be unreadable.
+     * Reports an unreadable entry.
      *
-     * @return whether that concerns followers alone, see {@link
+     * @return whether only followers are affected, see {@link
      *     io.lynse.storage.log.Retention#skipCorruptEntry}
      */
     public boolean skipCorruptEntry(Lsn corrupt) {
@@ -160,8 +159,8 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Makes room for an entry of this node's own, waiting a while. The caller closes what it gets
-     * if it does not come to {@link #append}.
+     * Reserves queue capacity for a local entry, waiting for a limited time. The caller must close
+     * the result unless it passes it to {@link #append}.
      *
      * @throws LynseException Overloaded if the queue is full, Unavailable if the disk or the
      *     collection cannot take the entry, InvalidArgument if the payload is malformed
@@ -175,15 +174,15 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Appends an entry of this node's own. It is forced when {@link #requestSync} is called. One
-     * that repeats another, by its write id, is appended all the same; when it is applied it
-     * changes nothing and has the other's result.
+     * Appends a local entry, which is fsynced after {@link #requestSync}. An entry with a duplicate
+     * write id is appended too. Applying it changes nothing and returns the result of the original
+     * entry.
      *
-     * @param lsn the one behind {@link #lastLsn}
-     * @return completes when it is applied, on the thread that applies; fails with OutcomeUnknown
-     *     when it was truncated or the disk failed
-     * @throws IllegalStateException if the LSN is another
-     * @throws io.lynse.storage.log.LogFailedException if the log takes nothing any more
+     * @param lsn the LSN that follows {@link #lastLsn}
+     * @return a future that completes on the apply thread when the entry is applied, or fails with
+     *     OutcomeUnknown if the entry is truncated or the disk fails
+     * @throws IllegalStateException if the LSN is not the next one
+     * @throws io.lynse.storage.log.LogFailedException if the log no longer accepts entries
      */
     public CompletableFuture<ApplyResult> append(Lsn lsn, Epoch epoch, AdmittedEntry entry) {
         return pipeline.append(lsn, epoch, entry);
@@ -282,13 +281,13 @@ public final class ReplicatedLog {
         pipeline.runExclusively(
                 () -> {
                     requireExternalCommitRule();
-                    Lsn settled = applyThread.readUnderLock(commitTracker::knownCommitted);
-                    if (lsn.compareTo(settled) <= 0) {
+                    Lsn committed = applyThread.readUnderLock(commitTracker::knownCommitted);
+                    if (lsn.compareTo(committed) <= 0) {
                         throw new IllegalArgumentException(
                                 "cannot truncate from "
                                         + lsn
                                         + ": entries up to "
-                                        + settled
+                                        + committed
                                         + " are committed");
                     }
                     wal.truncateFrom(lsn);
@@ -297,10 +296,9 @@ public final class ReplicatedLog {
     }
 
     /**
-     * From now on the log is kept for this follower, as far as the {@link
-     * io.lynse.storage.log.RetentionLimits} allow. A start forgets all followers: they are to be
-     * registered right behind it, before the first checkpoint trims. Registering twice changes
-     * nothing.
+     * Retains the log for a follower, within the {@link io.lynse.storage.log.RetentionLimits}.
+     * Registrations do not survive a restart, so register followers right after startup, before the
+     * first checkpoint trims the log. This method is idempotent.
      */
     public void registerFollower(NodeId member) {
         wal.retention().register(member);
@@ -322,10 +320,10 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Keeps the log from an entry on while a follower is filled from files; see {@link
+     * Retains the log from an entry on while a follower is rebuilt from a snapshot. See {@link
      * io.lynse.storage.log.Retention#pin}.
      *
-     * @throws io.lynse.storage.log.LogTrimmedException if the entry is gone
+     * @throws io.lynse.storage.log.LogTrimmedException if the entry was already trimmed
      */
     public LogPin pin(Lsn from, String owner, String reason, Runnable onExpiry) {
         return wal.retention().pin(from, owner, reason, onExpiry);

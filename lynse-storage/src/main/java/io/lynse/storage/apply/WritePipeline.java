@@ -82,8 +82,9 @@ public final class WritePipeline implements AutoCloseable {
     }
 
     /**
-     * Waits a limited time for space in the queue. @throws LynseException if the entry is rejected;
-     * nothing was appended
+     * Reserves queue capacity for an entry, waiting for a limited time.
+     *
+     * @throws LynseException if the entry is rejected; nothing was appended
      */
     AdmittedEntry admit(ParsedEntry entry) {
         LynseError invalid = entry.decoded().entry().invalidReason();

@@ -124,7 +124,7 @@ public final class CatalogFile {
     }
 
     /**
-     * Reads the catalog. Returns {@link Content#NONE} if the file does not exist.
+     * Reads the catalog. Returns an empty catalog if the file does not exist.
      *
      * @throws CorruptReplicaException if the file is corrupt
      * @throws StorageOpenException if a newer version of Lynse wrote it

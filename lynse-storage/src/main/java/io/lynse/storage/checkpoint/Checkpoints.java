@@ -31,21 +31,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Puts the applied state into files, so that the log before it may go. Order matters, because a
- * crash may come between any two:
+ * Writes the applied state to files, so that the log before it can be trimmed. A crash can happen
+ * between any two steps, so their order matters:
  *
  * <ol>
- *   <li>every changed collection folds and forces its files, which do not count yet;
- *   <li>the catalog is taken at one LSN, at least that of every such collection, and written;
- *   <li>folders of dropped collections are deleted: no file speaks of them any more;
- *   <li>the collections' commits are finished, so none ever is ahead of the catalog;
- *   <li>the log lets go of what every collection and the catalog have, and nobody else needs
- *       ({@link io.lynse.storage.log.Retention}).
+ *   <li>Every changed collection flushes and prepares a Lucene commit, which fsyncs its files.
+ *   <li>The catalog is captured at an LSN no lower than that of any prepared commit, and is
+ *       written.
+ *   <li>The directories of dropped collections are deleted, because no file refers to them any
+ *       more.
+ *   <li>The prepared commits are finished. No collection is therefore ever ahead of the catalog.
+ *   <li>The log is trimmed up to what the catalog and all collections contain, subject to {@link
+ *       io.lynse.storage.log.Retention}.
  * </ol>
  *
- * Runs when enough was applied, when time has passed, when asked, and (without commits) soon after
- * a drop, for the space. One that was asked for by a person is also pinned, between the commits and
- * the log ({@link PinnedCheckpoint}); so is one that another node copies ({@link SnapshotLease}).
+ * <p>A checkpoint runs after enough bytes have been applied, after a time interval, and on request.
+ * Soon after a drop, only the catalog is written, to free the space. Between steps 4 and 5, a
+ * checkpoint is also pinned if an operator requested it ({@link PinnedCheckpoint}) or another node
+ * will copy it ({@link SnapshotLease}).
  */
 public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
 
@@ -96,8 +99,8 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     public record Limits(Duration interval, long logBytesMax, RetentionLimits retention) {}
 
     /**
-     * A checkpoint that another node is copying. Folders of collections that were dropped after it
-     * are kept.
+     * A checkpoint that another node is copying. Directories of collections that were dropped after
+     * it are kept.
      */
     public interface Lease {
         Lsn checkpointLsn();
@@ -329,7 +332,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
         return written;
     }
 
-    /** Stops the background thread. The caller must take any final checkpoint. */
+    /** Stops the background task. The caller must take any final checkpoint. */
     @Override
     public void close() {
         lock.lock();
@@ -385,8 +388,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     case CATALOG -> writeCatalog(source);
                     case TRIM -> {
                         trim();
-                        // Write the small catalog anyway, or a drop would free nothing on a full
-                        // disk.
+                        // The catalog is small, and a drop frees no space until it is written.
                         if (files.hasDroppedFolders()) writeCatalog(source);
                     }
                     case NOTHING ->
@@ -395,9 +397,8 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                 }
             } catch (LogFailedException alreadyReported) {
                 // The log has already reported the failure, and writers receive it.
-            } catch (RuntimeException
-                    | Error failed) { // Keep this thread alive, or the log would grow until the
-                // disk is full.
+            } catch (RuntimeException | Error failed) {
+                // The task must continue, or the log would grow until the disk is full.
                 // The log still has all data, and the next checkpoint retries.
                 log.atWarn().setCause(failed).log("checkpoint failed");
             } finally {
@@ -432,16 +433,16 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
     private void checkInterval() {
         lock.lock();
         try {
-            Duration remainingNanos =
+            Duration remaining =
                     taskActive
                             ? interval
                             : interval.minusNanos(System.nanoTime() - intervalStartNanos);
-            if (!remainingNanos.isPositive()) {
+            if (!remaining.isPositive()) {
                 // Trim even when idle, because followers may have advanced or pins expired.
                 request(appliedBytes > 0 ? Action.ALL : Action.TRIM);
-                remainingNanos = interval;
+                remaining = interval;
             }
-            tasks.schedule(this::checkInterval, remainingNanos);
+            tasks.schedule(this::checkInterval, remaining);
         } finally {
             lock.unlock();
         }

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The state machine on top of the log: a set of collections, each with its own folder, and a
+ * The state machine on top of the log: a set of collections, each with its own directory, and a
  * catalog that lists them.
  *
  * <p>Storage owns the log, commit tracking, deduplication and the order of checkpoint steps. A
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 public interface Dataset extends AutoCloseable {
 
     /**
-     * What a running dataset may ask of its store. No call blocks.
+     * The store operations that a running dataset may call. No call blocks.
      *
      * @param requestCheckpoint schedules a checkpoint
      * @param diskExhausted whether background writes should wait for free disk space
@@ -92,8 +92,8 @@ public interface Dataset extends AutoCloseable {
      */
     void reopenAfterDiskFull(Lsn applied, Consumer<Lsn> replayAfter);
 
-    /** Reads all stored data once at the given pace. Returns whether all of it is intact. */
-    boolean scrub(ScrubRateLimiter pace);
+    /** Reads all stored data once at a limited rate. Returns whether all of it is intact. */
+    boolean scrub(ScrubRateLimiter rateLimiter);
 
     /**
      * Retains the current rows for a checksum, on the apply thread. Returns null if a collection is

@@ -54,18 +54,17 @@ public interface DatasetFiles {
     @Nullable String unavailableReason(CollectionId id);
 
     /** Closes a collection that cannot be recovered and keeps its files. */
-    void markUnavailable(CollectionId id, Lsn flushed, CollectionUnavailableException why);
+    void markUnavailable(CollectionId id, Lsn flushed, CollectionUnavailableException cause);
 
-    /** Returns whether the folder of a dropped collection still exists. */
+    /** Returns whether the directory of a dropped collection still exists. */
     boolean hasDroppedFolders();
 
     /**
-     * Deletes the folders of dropped collections that are no longer needed.
+     * Deletes the directories of dropped collections that are no longer needed.
      *
-     * @param persisted LSN of the catalog on disk: earlier, a crash would bring the collection back
-     *     without its files
-     * @param held LSNs of the checkpoints that are kept, in which collections may stand that were
-     *     dropped since
+     * @param persisted the LSN of the catalog on disk. The directory of a later drop is kept,
+     *     because a crash would restore the collection without its files.
+     * @param retained the LSNs of retained checkpoints, which may still contain dropped collections
      */
-    void deleteDroppedFolders(Lsn persisted, List<Lsn> held);
+    void deleteDroppedFolders(Lsn persisted, List<Lsn> retained);
 }

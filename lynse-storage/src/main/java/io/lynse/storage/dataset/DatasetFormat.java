@@ -39,22 +39,23 @@ public interface DatasetFormat {
     DatasetCatalog decodeCatalog(CatalogState state);
 
     /**
-     * Opens the collections of the catalog, and deletes folders that the catalog does not list. A
-     * collection that cannot be opened becomes unavailable and does not affect the others.
+     * Opens the collections of the catalog, and deletes directories that the catalog does not list.
+     * A collection that cannot be opened becomes unavailable and does not affect the others.
      *
      * @param flushed the {@link DatasetFiles#flushedLsn} of each collection, from the catalog file
      */
     Dataset open(DataDirectory directory, DatasetCatalog catalog, Map<CollectionId, Lsn> flushed);
 
     /**
-     * Restores a pinned commit in the folder of a collection that was copied from a running node.
+     * Restores a pinned commit in the directory of a collection that was copied from a running
+     * node.
      *
      * @param committed the last committed entry of the copied log
      */
-    void restoreCommit(Path folder, long generation, Lsn committed);
+    void restoreCommit(Path directory, long generation, Lsn committed);
 
-    /** Deletes the folder of a collection, if it exists. */
-    void deleteFolder(Path folder);
+    /** Deletes the directory of a collection, if it exists. */
+    void deleteFolder(Path directory);
 
     /**
      * Reads all files of a collection in a received snapshot, and throws if any is corrupt.
@@ -62,7 +63,7 @@ public interface DatasetFormat {
      * @param cancelled ends the verification early
      */
     void verifyFolder(
-            Path folder,
+            Path directory,
             DatasetCatalog catalog,
             CollectionId id,
             Lsn flushed,

@@ -3,13 +3,13 @@ package io.lynse.storage.directory;
 /** Names of the main parts of a data directory. */
 public final class DirectoryLayout {
 
-    /** The folder of the write-ahead log. */
+    /** The directory of the write-ahead log. */
     public static final String LOG = "log";
 
     /** The catalog file of the last checkpoint. */
     public static final String CATALOG = "catalog";
 
-    /** The folder that contains one folder per collection, named by its id. */
+    /** The directory that contains one directory per collection, named by its id. */
     public static final String COLLECTIONS = "collections";
 
     private DirectoryLayout() {}

@@ -44,7 +44,8 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     private long latestTicket; // identifies the pass that was scheduled last
 
     /**
-     * @param pass reads all data once at the given pace, and returns whether it is intact
+     * @param pass reads all data once through the given rate limiter, and returns whether it is
+     *     intact
      */
     public Scrubber(Predicate<ScrubRateLimiter> pass, StorageResources resources) {
         this.pass = pass;
@@ -188,7 +189,7 @@ public final class Scrubber implements ScrubRateLimiter, AutoCloseable {
     }
 
     /**
-     * Stops the scrub thread and waits for it. Must be called before the collections are closed.
+     * Stops the running pass and waits for it. Must be called before the collections are closed.
      */
     @Override
     public void close() {

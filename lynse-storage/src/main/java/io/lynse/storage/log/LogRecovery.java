@@ -51,7 +51,7 @@ final class LogRecovery {
     // The entry whose last frame has not been read yet.
     private Frame.@Nullable EntryHeader openEntry;
     private long openBytes;
-    // Where the open entry starts, or -1 if that segment was trimmed.
+    // The start of the open entry, or -1 if that segment was trimmed.
     private int startSegment = -1;
     private int startOffset;
 

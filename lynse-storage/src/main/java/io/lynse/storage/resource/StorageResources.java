@@ -10,9 +10,8 @@ public final class StorageResources implements AutoCloseable {
     private static final long ON_DEMAND_SCRUB_BYTES_PER_SECOND = 20 << 20;
 
     // A checkpoint or a disk check can wait for an apply thread that is blocked on a full disk.
-    // With a fixed number of
-    // threads, that would keep the other stores from trimming their logs and from noticing free
-    // space.
+    // With a fixed number of threads, that would keep the other stores from trimming their logs
+    // and from detecting free space.
     private final TaskPool checkpoints = TaskPool.elastic("lynse-checkpoint");
     private final TaskPool diskChecks = TaskPool.elastic("lynse-disk");
     private final TaskPool scrubs = TaskPool.lowPriority("lynse-scrub");
@@ -39,7 +38,7 @@ public final class StorageResources implements AutoCloseable {
         return diskChecks.newGroup();
     }
 
-    /** Stores take turns on one thread, one whole pass at a time. */
+    /** All stores share one scrub thread, which runs one whole pass at a time. */
     public TaskGroup newScrubTasks() {
         return scrubs.newGroup();
     }

@@ -60,7 +60,7 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
     }
 
     /** Builds the manifest. Reads the log prefixes in full, and the footer of every other file. */
-    void manifest(WriteAheadLog wal) {
+    void buildManifest(WriteAheadLog wal) {
         var files = new ArrayList<CheckpointFile>();
         files.add(
                 new CheckpointFile(

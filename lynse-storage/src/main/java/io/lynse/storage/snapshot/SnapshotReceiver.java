@@ -35,11 +35,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Another member's checkpoint on its way into a data directory whose engine goes on as it is. It is
- * told the giver's list ({@link #begin}), takes the pieces of what is {@link #missing}, looks at
- * all of it ({@link #verify}), and then can be {@linkplain io.lynse.storage.LocalReplica#install
- * installed}. There is one at a time in a directory. For use by one thread at a time; the figures
- * are for all.
+ * Receives another member's snapshot into a data directory while its replica keeps running. The
+ * caller passes the source's manifest to {@link #begin}, appends the {@link #missing} ranges, calls
+ * {@link #verify}, and then {@linkplain io.lynse.storage.LocalReplica#install installs} the
+ * snapshot. A directory has at most one receiver at a time. Not thread-safe, except for the
+ * progress counters.
  */
 public final class SnapshotReceiver implements AutoCloseable {
 

@@ -50,7 +50,7 @@ public final class SnapshotSource {
         checkpoints.takeAndPin(image -> pin(owner, image, taken));
         SnapshotLease checkpoint = Objects.requireNonNull(taken.get());
         try {
-            checkpoint.manifest(wal);
+            checkpoint.buildManifest(wal);
             return checkpoint;
         } catch (RuntimeException failed) {
             checkpoint.close();
@@ -60,11 +60,11 @@ public final class SnapshotSource {
 
     private boolean pin(
             String owner, Applier.Image image, AtomicReference<@Nullable SnapshotLease> taken) {
-        RetainedCheckpoint held =
+        RetainedCheckpoint retained =
                 RetainedCheckpoint.retain(
-                        image, files, wal, owner, "copies a checkpoint", () -> expire(taken.get()));
-        if (held == null) return false;
-        var checkpoint = new SnapshotLease(directory, held, checkpoints::removeLease);
+                        image, files, wal, owner, "snapshot transfer", () -> expire(taken.get()));
+        if (retained == null) return false;
+        var checkpoint = new SnapshotLease(directory, retained, checkpoints::removeLease);
         taken.set(checkpoint);
         checkpoints.addLease(checkpoint);
         for (StoredCollection collection : image.state().catalog().storedCollections()) {

@@ -49,21 +49,20 @@ final class GraphBuilder {
         int rows = representatives.length;
         long seed = HnswGraphBuilder.randSeed;
         Source source = largestSource(spec, merge, representatives);
+        // A builder that starts from a graph skips the nodes of that graph.
         HnswGraphBuilder builder =
                 source == null
                         ? HnswGraphBuilder.create(
                                 scorers, spec.m(), spec.efConstruction(), seed, rows)
-                        : InitializedHnswGraphBuilder
-                                .fromGraph( // This builder skips the nodes that it was initialized
-                                        // with.
-                                        scorers,
-                                        spec.efConstruction(),
-                                        seed,
-                                        source.reader.graph(),
-                                        source.newRows,
-                                        source.nodes,
-                                        rows,
-                                        merge::checkAborted);
+                        : InitializedHnswGraphBuilder.fromGraph(
+                                scorers,
+                                spec.efConstruction(),
+                                seed,
+                                source.reader.graph(),
+                                source.newRows,
+                                source.nodes,
+                                rows,
+                                merge::checkAborted);
         for (int row = 0; row < rows; row++) {
             merge.checkAborted();
             if (representatives[row] == row) builder.addGraphNode(row);
