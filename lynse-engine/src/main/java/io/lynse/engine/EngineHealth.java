@@ -76,7 +76,7 @@ public final class EngineHealth {
      */
     public Duration currentIoDuration() {
         Store store = replica.storeIfOpen();
-        return store == null ? Duration.ZERO : store.logWaitTime();
+        return store == null ? Duration.ZERO : store.currentIoDuration();
     }
 
     /**
@@ -105,7 +105,7 @@ public final class EngineHealth {
      */
     public ScrubStats scrubStats() {
         Store store = replica.storeIfOpen();
-        return store == null ? ScrubStats.EMPTY : store.scrubProgress();
+        return store == null ? ScrubStats.EMPTY : store.scrubStats();
     }
 
     /**

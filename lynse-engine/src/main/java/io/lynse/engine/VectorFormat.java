@@ -78,12 +78,12 @@ final class VectorFormat implements DatasetFormat {
     }
 
     @Override
-    public void deleteFolder(Path directory) {
+    public void deleteDirectory(Path directory) {
         Collection.delete(directory);
     }
 
     @Override
-    public void verifyFolder(
+    public void verifyDirectory(
             Path directory,
             DatasetCatalog catalog,
             CollectionId id,

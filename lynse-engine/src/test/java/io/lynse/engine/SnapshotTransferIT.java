@@ -143,13 +143,13 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
                         DataIntegrity.DAMAGED, "rows differ from those of two others,\nat LSN 7");
         receiver.storage().markForRebuild(marker);
         Engine reopened = reopenReceiver();
-        assertThat(reopened.storage().abandonment()).isEqualTo(marker);
+        assertThat(reopened.storage().rebuildMarker()).isEqualTo(marker);
         assertThatThrownBy(() -> receiver.storage().leaseSnapshot(sourceNode.engine().nodeId()))
                 .hasMessageContaining("rows differ");
         assertSameContents();
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
-        assertThat(receiver.storage().abandonment()).isNull();
-        assertThat(reopenReceiver().storage().abandonment()).isNull();
+        assertThat(receiver.storage().rebuildMarker()).isNull();
+        assertThat(reopenReceiver().storage().rebuildMarker()).isNull();
     }
 
     @Test

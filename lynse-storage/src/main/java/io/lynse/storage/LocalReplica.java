@@ -141,7 +141,7 @@ public final class LocalReplica implements AutoCloseable {
      * Returns why this replica's data is marked for rebuild, or null if it is not. The marker
      * survives restarts until a snapshot is installed.
      */
-    public @Nullable RebuildMarker abandonment() {
+    public @Nullable RebuildMarker rebuildMarker() {
         return opened.rebuildMarker();
     }
 

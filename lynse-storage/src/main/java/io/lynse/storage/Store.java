@@ -88,7 +88,7 @@ public final class Store implements AutoCloseable {
                         new PinnedCheckpoint(pinnedFile, files, wal),
                         files,
                         wal,
-                        applier.memory(),
+                        applier.deduplicationTable(),
                         applier::appliedLsn,
                         this::captureState,
                         new Checkpoints.Limits(
@@ -221,7 +221,7 @@ public final class Store implements AutoCloseable {
      * covers.
      */
     public Lsn pinCheckpoint() {
-        return checkpoints.pinned();
+        return checkpoints.pinCheckpoint();
     }
 
     public DiskGuard diskGuard() {
@@ -234,7 +234,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** Returns how long the log has been waiting for an fsync or for disk space, or zero. */
-    public Duration logWaitTime() {
+    public Duration currentIoDuration() {
         return wal.currentIoDuration();
     }
 
@@ -243,7 +243,7 @@ public final class Store implements AutoCloseable {
         return wal.retention().retained();
     }
 
-    public ScrubStats scrubProgress() {
+    public ScrubStats scrubStats() {
         return scrubber.stats();
     }
 

@@ -80,7 +80,7 @@ class DivergenceIT {
         assertThat(divergence.members()).isEqualTo(Set.of(divergent.identity()));
         assertThat(divergence.description())
                 .isEqualTo("collection 1 has 2 rows here, and as many others there");
-        assertThat(divergent.engine().storage().abandonment()).isNull();
+        assertThat(divergent.engine().storage().rebuildMarker()).isNull();
         assertThat(report(group, primary).integrity()).isEqualTo(DataIntegrity.WHOLE);
         assertThat(lastVector(divergent)).isNotEqualTo(lastVector(primary));
 
@@ -111,7 +111,7 @@ class DivergenceIT {
             ReplicationIT.awaitAllInSync(group);
             awaitAgreement(group, primary);
             for (RealNode node : group.nodes) {
-                assertThat(node.engine().storage().abandonment()).as(node.uri).isNull();
+                assertThat(node.engine().storage().rebuildMarker()).as(node.uri).isNull();
             }
         }
     }

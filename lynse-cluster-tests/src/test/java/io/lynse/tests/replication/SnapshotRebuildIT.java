@@ -100,7 +100,7 @@ class SnapshotRebuildIT {
     private void assertRebuilt() {
         ReplicationIT.awaitAllInSync(group);
         ReplicationIT.assertConverged(group, rows);
-        assertThat(replica.engine().storage().abandonment()).isNull();
+        assertThat(replica.engine().storage().rebuildMarker()).isNull();
         assertThat(replica.engine().log().firstLsn())
                 .as("the log starts at the snapshot's checkpoint")
                 .isGreaterThan(new Lsn(1));
@@ -254,6 +254,6 @@ class SnapshotRebuildIT {
                 .join();
         ReplicationIT.awaitAllInSync(group);
         assertThat(primary.probe(null).integrity()).isEqualTo(DataIntegrity.WHOLE);
-        assertThat(primary.engine().storage().abandonment()).isNull();
+        assertThat(primary.engine().storage().rebuildMarker()).isNull();
     }
 }

@@ -210,7 +210,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     /**
-     * Closes a dropped collection. {@link #deleteDroppedFolders} deletes its directory once the
+     * Closes a dropped collection. {@link #deleteDroppedDirectories} deletes its directory once the
      * catalog on disk includes the drop.
      */
     public void drop(CollectionRecord record, Lsn lsn) {
@@ -222,7 +222,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     @Override
-    public void deleteDroppedFolders(Lsn persisted, List<Lsn> retained) {
+    public void deleteDroppedDirectories(Lsn persisted, List<Lsn> retained) {
         for (Dropped candidate : List.copyOf(dropped)) {
             boolean isRetained =
                     retained.stream()
@@ -237,7 +237,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     @Override
-    public boolean hasDroppedFolders() {
+    public boolean hasDroppedDirectories() {
         return !dropped.isEmpty();
     }
 

@@ -154,7 +154,7 @@ class SnapshotInstallCrashIT {
         boolean isNew;
         try (Engine engine = Engine.open(settings(real))) {
             assertThat(engine.quarantine()).as(when).isNull();
-            isNew = engine.storage().abandonment() == null;
+            isNew = engine.storage().rebuildMarker() == null;
             assertThat(
                             engine.read(collection, new RowSelection.Head(10), true, false)
                                     .vectors()

@@ -104,7 +104,7 @@ final class NodeMetrics implements MeterBinder {
         engine(
                 registry,
                 "lynse.copy.given.up",
-                node -> node.storage().abandonment() != null ? 1 : 0,
+                node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindDiskMetrics(registry);
         bindLogMetrics(registry);

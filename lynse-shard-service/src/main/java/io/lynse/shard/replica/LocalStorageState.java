@@ -48,7 +48,7 @@ record LocalStorageState(LocalReplica storage, ReplicaRebuild rebuild) {
     /** Returns the corruption that the node found at startup, or null if there was none. */
     @Nullable RebuildMarker startupMarker() {
         return storage.quarantineReason() == null
-                ? storage.abandonment()
+                ? storage.rebuildMarker()
                 : new RebuildMarker(DataIntegrity.LOST, lostReason());
     }
 
@@ -57,7 +57,7 @@ record LocalStorageState(LocalReplica storage, ReplicaRebuild rebuild) {
      * gets no marker: each startup detects that state again, and an operator may fix it in between.
      */
     void markForRebuild(RebuildMarker marker) {
-        RebuildMarker existing = storage.abandonment();
+        RebuildMarker existing = storage.rebuildMarker();
         boolean alreadyMarked = existing != null && existing.state().compareTo(marker.state()) >= 0;
         if (storage.quarantineReason() == null && !alreadyMarked) storage.markForRebuild(marker);
     }

@@ -160,15 +160,17 @@ class CorruptCollectionTest {
     void replicaIsMarkedForRebuildOnlyAfterContactWithPrimary() throws IOException {
         start(view(1, OTHER, self()), Epoch.NONE);
         runCollectionCheck();
-        assertThat(engine.storage().abandonment()).as("no contact with the primary yet").isNull();
+        assertThat(engine.storage().rebuildMarker()).as("no contact with the primary yet").isNull();
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         runCollectionCheck();
-        assertThat(engine.storage().abandonment()).as("the replica may have to take over").isNull();
+        assertThat(engine.storage().rebuildMarker())
+                .as("the replica may have to take over")
+                .isNull();
         assertThat(member.report().integrity()).isEqualTo(DataIntegrity.WHOLE);
         assertThat(member.report().problem()).contains("db/c");
         member.onMessage(OTHER, new Hello(new Fence(GROUP, E1), 1, self()));
         runCollectionCheck();
-        assertThat(engine.storage().abandonment())
+        assertThat(engine.storage().rebuildMarker())
                 .extracting(RebuildMarker::state)
                 .isEqualTo(DataIntegrity.DAMAGED);
     }
@@ -180,10 +182,10 @@ class CorruptCollectionTest {
         nanos.addAndGet(Duration.ofSeconds(6).toNanos());
         assertThat(member.onView(view(2, OTHER, self()), URI)).isEmpty();
         runCollectionCheck();
-        assertThat(engine.storage().abandonment()).isNull();
+        assertThat(engine.storage().rebuildMarker()).isNull();
         member.onMessage(OTHER, new Hello(new Fence(GROUP, new Epoch(2)), 1, self()));
         runCollectionCheck();
-        assertThat(engine.storage().abandonment())
+        assertThat(engine.storage().rebuildMarker())
                 .extracting(RebuildMarker::state)
                 .isEqualTo(DataIntegrity.DAMAGED);
     }
@@ -199,7 +201,7 @@ class CorruptCollectionTest {
     private void assertReportsCorruptionAndKeepsData() {
         assertThat(member.report().integrity()).isEqualTo(DataIntegrity.DAMAGED);
         assertThat(member.report().problem()).contains("db/c");
-        assertThat(engine.storage().abandonment()).isNull();
+        assertThat(engine.storage().rebuildMarker()).isNull();
     }
 
     /**

@@ -22,10 +22,10 @@ import io.lynse.storage.entry.DecodedEntry;
 public final class Applier {
 
     /** A snapshot of all applied state other than rows, taken between two entries. */
-    public record Image(AppliedState state, DeduplicationTable.Image memory) {}
+    public record Image(AppliedState state, DeduplicationTable.Image deduplicationTable) {}
 
     private final Dataset dataset;
-    private final DeduplicationTable memory;
+    private final DeduplicationTable deduplicationTable;
     private volatile Lsn appliedLsn;
     private volatile long largestStamp;
 
@@ -34,7 +34,7 @@ public final class Applier {
      */
     public Applier(Dataset dataset, Image image) {
         this.dataset = dataset;
-        this.memory = new DeduplicationTable(image.memory());
+        this.deduplicationTable = new DeduplicationTable(image.deduplicationTable());
         this.appliedLsn = image.state().lsn();
         this.largestStamp = image.state().largestStamp();
     }
@@ -48,13 +48,13 @@ public final class Applier {
         return appliedLsn;
     }
 
-    public DeduplicationTable memory() {
-        return memory;
+    public DeduplicationTable deduplicationTable() {
+        return deduplicationTable;
     }
 
     /** Returns a snapshot. Call on the apply thread, or while no entry is being applied. */
     public Image image() {
-        return new Image(state(), memory.image());
+        return new Image(state(), deduplicationTable.image());
     }
 
     /**
@@ -69,24 +69,24 @@ public final class Applier {
     }
 
     private ApplyResult applyFirst(Lsn lsn, DecodedEntry decoded) {
-        CachedResult earlier = memory.find(decoded.writeId(), lsn);
+        CachedResult earlier = deduplicationTable.find(decoded.writeId(), lsn);
         if (earlier != null) return applyDuplicate(lsn, decoded, earlier);
         Result result;
         try {
             result = dataset.apply(lsn, decoded.entry());
         } catch (CollectionUnavailableException unavailable) {
-            memory.put(CachedResult.unresolved(lsn, decoded));
+            deduplicationTable.put(CachedResult.unresolved(lsn, decoded));
             markApplied(lsn, 0);
             throw unavailable;
         }
         // Cache the result before the entry becomes visible as applied.
-        memory.put(CachedResult.of(lsn, decoded, result));
+        deduplicationTable.put(CachedResult.of(lsn, decoded, result));
         markApplied(lsn, decoded.entry().orderStamp());
         return new ApplyResult(lsn, result);
     }
 
     private ApplyResult applyDuplicate(Lsn lsn, DecodedEntry decoded, CachedResult earlier) {
-        memory.markDuplicate(lsn);
+        deduplicationTable.markDuplicate(lsn);
         markApplied(lsn, 0);
         if (earlier.isUnresolved()) {
             throw new CollectionUnavailableException(
@@ -100,9 +100,9 @@ public final class Applier {
 
     /** Replays an entry that the catalog already includes, but its collection may not. */
     private ApplyResult reapply(Lsn lsn, DecodedEntry decoded) {
-        if (memory.isDuplicate(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
+        if (deduplicationTable.isDuplicate(lsn)) return new ApplyResult(lsn, new DatabaseChanged());
         Result result = dataset.reapply(lsn, decoded.entry());
-        memory.resolve(CachedResult.of(lsn, decoded, result));
+        deduplicationTable.resolve(CachedResult.of(lsn, decoded, result));
         return new ApplyResult(lsn, result);
     }
 

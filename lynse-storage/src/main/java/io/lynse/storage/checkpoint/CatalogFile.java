@@ -113,10 +113,10 @@ public final class CatalogFile {
             var id = new CollectionId(each.getCollectionId());
             each.setFoldedLsn(flushedLsn.apply(id).value()).setCommitGeneration(commit.apply(id));
         }
-        applied.memory()
+        applied.deduplicationTable()
                 .results()
                 .forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
-        applied.memory().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
+        applied.deduplicationTable().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
         byte[] body = out.build().toByteArray();
         ByteBuffer content =
                 ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);

@@ -216,7 +216,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
      *
      * @return the LSN that the catalog and the files of every healthy collection cover
      */
-    public Lsn pinned() {
+    public Lsn pinCheckpoint() {
         return checkpoint(source, pinned::pin);
     }
 
@@ -286,7 +286,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             WrittenCatalog written = commit(applied);
             // A collection was dropped concurrently, so try again.
             while (!pin.test(written.image)) written = commit(applied);
-            files.deleteDroppedFolders(written.image.state().lsn(), leasedLsns());
+            files.deleteDroppedDirectories(written.image.state().lsn(), leasedLsns());
             covered = coveredOnDisk(written.image.state(), written.flushedLsns);
             trim();
             deduplicationTable.discardDuplicatesUpTo(covered);
@@ -358,7 +358,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
             flushedLsns.put(each.id(), files.flushedLsn(each.id(), state.lsn()));
         }
         file.write(image, id -> flushedLsns.getOrDefault(id, Lsn.NONE));
-        files.deleteDroppedFolders(state.lsn(), leasedLsns());
+        files.deleteDroppedDirectories(state.lsn(), leasedLsns());
         return new WrittenCatalog(image, flushedLsns);
     }
 
@@ -389,7 +389,7 @@ public final class Checkpoints implements ApplyThread.Listener, AutoCloseable {
                     case TRIM -> {
                         trim();
                         // The catalog is small, and a drop frees no space until it is written.
-                        if (files.hasDroppedFolders()) writeCatalog(source);
+                        if (files.hasDroppedDirectories()) writeCatalog(source);
                     }
                     case NOTHING ->
                             throw new IllegalStateException(

@@ -84,7 +84,7 @@ public final class CopiedDirectory {
         // Without a commit or a flushed LSN, the log has all of the collection's data. With only a
         // flushed LSN, the collection was unavailable and stays so.
         else if (pinnedCatalog.flushedLsns().getOrDefault(id, Lsn.NONE).equals(Lsn.NONE)) {
-            format.deleteFolder(path);
+            format.deleteDirectory(path);
         }
     }
 }

@@ -57,7 +57,7 @@ public interface DatasetFiles {
     void markUnavailable(CollectionId id, Lsn flushed, CollectionUnavailableException cause);
 
     /** Returns whether the directory of a dropped collection still exists. */
-    boolean hasDroppedFolders();
+    boolean hasDroppedDirectories();
 
     /**
      * Deletes the directories of dropped collections that are no longer needed.
@@ -66,5 +66,5 @@ public interface DatasetFiles {
      *     because a crash would restore the collection without its files.
      * @param retained the LSNs of retained checkpoints, which may still contain dropped collections
      */
-    void deleteDroppedFolders(Lsn persisted, List<Lsn> retained);
+    void deleteDroppedDirectories(Lsn persisted, List<Lsn> retained);
 }

@@ -55,14 +55,14 @@ public interface DatasetFormat {
     void restoreCommit(Path directory, long generation, Lsn committed);
 
     /** Deletes the directory of a collection, if it exists. */
-    void deleteFolder(Path directory);
+    void deleteDirectory(Path directory);
 
     /**
      * Reads all files of a collection in a received snapshot, and throws if any is corrupt.
      *
      * @param cancelled ends the verification early
      */
-    void verifyFolder(
+    void verifyDirectory(
             Path directory,
             DatasetCatalog catalog,
             CollectionId id,

@@ -181,7 +181,7 @@ public final class SnapshotReceiver implements AutoCloseable {
             }
             var writes = new LinkedHashMap<WriteId, Lsn>();
             catalog.applied()
-                    .memory()
+                    .deduplicationTable()
                     .results()
                     .forEach(each -> writes.put(each.writeId(), each.lsn()));
             contents = new SnapshotContents(wal.firstLsn(), wal.epochs(), state.lsn(), writes);
@@ -218,7 +218,7 @@ public final class SnapshotReceiver implements AutoCloseable {
         CollectionId id = collection.id();
         Path path = staged.files().resolve(DirectoryLayout.COLLECTIONS).resolve(id.toString());
         try {
-            format.verifyFolder(
+            format.verifyDirectory(
                     path,
                     catalog.state().catalog(),
                     id,

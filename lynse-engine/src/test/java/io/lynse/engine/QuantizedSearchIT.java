@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * Quantized vectors change how a segment is searched, but never the results. Two engines, one with
  * quantization and one without, receive the same entries.
  */
-class SegmentCopiesIT {
+class QuantizedSearchIT {
 
     private static final int DIMENSION = 24;
     private static final int ROWS = 1_500;
