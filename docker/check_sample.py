@@ -19,6 +19,8 @@ DIM, BATCH, K, TRUTH_DEPTH = 384, 1000, 10, 100
 NAMES = {"database_name": "check", "collection_name": "packages"}
 DEADLINE_SECONDS = 30  # what a LynseDB cluster gives a request
 PATIENCE_SECONDS = 60  # a group whose primary was just restarted is promoted anew first
+RETRYABLE = ("the cluster's metadata", "the cluster metadata", "this metadata owner ", "no metadata owner ", "the metadata owners have no quorum",
+             "the metadata owners are electing", "the metadata owners did not commit", "the metadata owners cannot confirm", "no active coordinator leader")
 
 
 def call(url, body, content_type):
@@ -61,7 +63,7 @@ def declare(base, path, **body):
         try:
             return post(base, path, **body)
         except SystemExit as refused:
-            undecided = any(reason in str(refused) for reason in ("the cluster's metadata", "no active coordinator leader"))
+            undecided = any(reason in str(refused) for reason in RETRYABLE)
             if not undecided or time.monotonic() > deadline:
                 raise
         time.sleep(0.2)

@@ -9,6 +9,8 @@ import servers
 from lynse import VectorDBClient
 
 DIM = 8
+RETRYABLE = ("the cluster's metadata", "the cluster metadata", "this metadata owner ", "no metadata owner ", "the metadata owners have no quorum",
+             "the metadata owners are electing", "the metadata owners did not commit", "the metadata owners cannot confirm", "no active coordinator leader")
 
 
 def guide_snippet(uri: str) -> None:
@@ -238,7 +240,7 @@ def run(check, uri: str) -> None:
         try:
             return check(uri)
         except Exception as undecided:
-            if not any(reason in str(undecided) for reason in ("the cluster's metadata", "no active coordinator leader")):
+            if not any(reason in str(undecided) for reason in RETRYABLE):
                 raise
     return check(uri)
 

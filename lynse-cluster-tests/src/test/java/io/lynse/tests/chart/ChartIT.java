@@ -584,7 +584,7 @@ class ChartIT {
                     networkPolicy.shard.extraRules=1                      | extraRules
                     shard.antiAffinity=maybe                              | antiAffinity
                     groups[0].name=Sg0,groups[0].replicas=1               | name
-                    groups[0].name=a,groups[0].replicas=0,groups[1].name=a,groups[1].replicas=0 | two groups have one name
+                    groups[0].name=a,groups[0].replicas=0,groups[1].name=a,groups[1].replicas=0 | duplicate group name
                     cluster.metadataOwners={sg0-0,sg1-0}                  | an odd number
                     cluster.metadataOwners={sg0-7}                        | there is no node sg0-7
                     """)

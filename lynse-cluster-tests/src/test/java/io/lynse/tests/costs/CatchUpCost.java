@@ -28,7 +28,8 @@ final class CatchUpCost implements Benchmark {
     private static final int WARM_UP_SECONDS = Integer.getInteger("lynse.warm-up-seconds", 60);
 
     private static final double TARGET_SECONDS = 30;
-    private static final String REBUILD_LOG_MESSAGE = "copy replaced by fetched files";
+    private static final String REBUILD_LOG_MESSAGE =
+            "installed snapshot, replacing the local data";
 
     /**
      * The result of one recovery.

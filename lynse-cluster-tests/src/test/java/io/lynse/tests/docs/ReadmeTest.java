@@ -2,8 +2,6 @@ package io.lynse.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.util.stream.Collectors.toSet;
-
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +11,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -22,9 +22,22 @@ import java.util.stream.Stream;
 /** Checks that the files, modules and classes that the main documents mention exist. */
 class ReadmeTest {
 
-    private static final Pattern LINK = Pattern.compile("]\\((?!https?:|#|mailto:)([^)#\\s]+)");
     private static final Pattern PROGRAM =
             Pattern.compile("(?:^|[\\s`(])((?:bin|docker|samples|lynse-[a-z-]+|\\.ci)/[\\w./-]+)");
+
+    private static final Pattern CLASS_NAME =
+            Pattern.compile("[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+)[.`]");
+
+    /** By file suffix, the pattern that finds the names that a file defines. */
+    private static final Map<String, Pattern> DEFINITIONS =
+            Map.of(
+                    ".java",
+                            Pattern.compile(
+                                    "\\b(?:class |interface |record |enum |import"
+                                            + " [a-z0-9.]+)([A-Z]\\w+)"),
+                    ".proto", Pattern.compile("\\b(?:message|service|rpc|enum) ([A-Z]\\w+)"),
+                    ".tla", Pattern.compile("\\b([A-Z]\\w+)"),
+                    ".cfg", Pattern.compile("\\b([A-Z]\\w+)"));
 
     static Stream<Path> documents() throws IOException {
         return Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")
@@ -36,7 +49,7 @@ class ReadmeTest {
     void mentionedFilesExist(Path document) throws IOException {
         String text = Files.readString(document);
         List<String> mentioned =
-                Stream.concat(matches(LINK, text), matches(PROGRAM, text))
+                matches(PROGRAM, text)
                         // In a/.../b, only a can be checked.
                         .map(name -> name.replaceAll("/\\.\\.\\./.*", "").replaceAll("[./]+$", ""))
                         .distinct()
@@ -71,32 +84,36 @@ class ReadmeTest {
                 .contains("mvn verify");
     }
 
-    /** The table of invariants names classes and tests, so a rename must update it. */
+    /** These documents name classes and tests, so a rename must update them. */
     @Test
-    void classesMentionedInArchitectureExist() throws IOException {
-        String architecture =
-                Files.readString(Repository.root().resolve("ARCHITECTURE.md"))
-                        + Files.readString(
-                                Repository.root().resolve("docs/internals/replication.md"));
-        List<String> mentioned =
-                matches(
-                                Pattern.compile(
-                                        "[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+|Applier|Pipeline|Checkpoints)[.`]"),
-                                architecture)
-                        .distinct()
-                        .toList();
-        Set<String> classes;
-        try (Stream<Path> files = Files.walk(Repository.root())) {
-            classes =
-                    files.map(file -> file.getFileName().toString())
-                            .filter(name -> name.endsWith(".java"))
-                            .map(name -> name.replace(".java", ""))
-                            .collect(toSet());
+    void classesMentionedInArchitectureAndInternalsExist() throws IOException {
+        var text =
+                new StringBuilder(Files.readString(Repository.root().resolve("ARCHITECTURE.md")));
+        for (Path document : RepositoryFiles.endingWith(".md")) {
+            if (document.startsWith(Repository.root().resolve("docs/internals"))) {
+                text.append(Files.readString(document));
+            }
         }
+        List<String> mentioned = matches(CLASS_NAME, text.toString()).distinct().toList();
+        Set<String> known = definedNames();
 
-        assertThat(mentioned)
-                .hasSizeGreaterThan(20)
-                .allSatisfy(name -> assertThat(classes).contains(name));
+        assertThat(mentioned).hasSizeGreaterThan(20);
+        assertThat(mentioned).filteredOn(name -> !known.contains(name)).isEmpty();
+    }
+
+    /**
+     * Returns the types that the Java sources declare or import, the gRPC messages and calls, and
+     * the modules and operators of the TLA+ model.
+     */
+    private static Set<String> definedNames() throws IOException {
+        var names = new HashSet<String>();
+        for (var entry : DEFINITIONS.entrySet()) {
+            for (Path file : RepositoryFiles.endingWith(entry.getKey())) {
+                names.add(file.getFileName().toString().replace(entry.getKey(), ""));
+                matches(entry.getValue(), Files.readString(file)).forEach(names::add);
+            }
+        }
+        return names;
     }
 
     private static Stream<String> matches(Pattern pattern, String text) {

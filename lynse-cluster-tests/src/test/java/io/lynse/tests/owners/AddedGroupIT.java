@@ -9,7 +9,6 @@ import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.Durability;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
@@ -99,14 +98,13 @@ class AddedGroupIT {
                         response -> {
                             assertThat(response.status()).isEqualTo(400);
                             assertThat(response.error())
-                                    .contains("primary: http://127.0.0.1:1 does not answer");
+                                    .contains("primary: http://127.0.0.1:1 does not respond");
                         });
         assertThat(addGroup("sg1", nodes.addresses().getFirst().uri()).status()).isEqualTo(409);
         assertThat(addGroup("sg0", second).status()).as("the name is taken").isEqualTo(409);
         assertThat(addGroup(" ", second).status()).isEqualTo(400);
-        Troubleshooting.assertDocumented(
-                "Existing data does not rebalance after adding a shard",
-                addGroup("sg1", second).orFail("add-group").text());
+        assertThat(addGroup("sg1", second).orFail("add-group").text())
+                .contains("only new collections use this group", "no rows are moved");
         addGroup("sg1", second).orFail("repeated add-group");
         create("new");
         upsert("new", 0);

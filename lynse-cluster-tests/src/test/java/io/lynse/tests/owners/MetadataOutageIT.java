@@ -8,6 +8,7 @@ import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.CollectionImage;
@@ -15,6 +16,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.RowId;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
@@ -92,6 +94,7 @@ class MetadataOutageIT {
                 .isIn(nodes.addresses().stream().map(Object::toString).toList());
         assertThat(healthy.at("/degraded").asBoolean()).isFalse();
         assertThat(healthy.at("/degraded_reasons")).isEmpty();
+        assertThat(healthy.required("degraded_codes")).isEmpty();
         assertThat(healthy.at("/quorum").asInt()).isEqualTo(2);
         assertThat(healthy.at("/leader").isString()).isTrue();
         assertThat(healthy.at("/committed_version").asLong()).isPositive();
@@ -101,8 +104,10 @@ class MetadataOutageIT {
                 .untilAsserted(
                         () -> {
                             assertThat(metadata().at("/healthy_owners").asInt()).isEqualTo(2);
-                            assertThat(metadata().at("/degraded_reasons").toString())
-                                    .contains(nodes.addresses().get(1).grpcAddress());
+                            StatusProblems.assertReports(
+                                    metadata(),
+                                    ProblemCode.OWNER_UNRESPONSIVE,
+                                    nodes.addresses().get(1).grpcAddress());
                         });
         awaitDatabaseCreated("without-one");
 
@@ -115,9 +120,9 @@ class MetadataOutageIT {
                             assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
                             assertThat(rejected.error())
                                     .contains(
-                                            "owners of the cluster's metadata cannot decide",
+                                            "the metadata owners have no quorum",
                                             nodes.addresses().get(1).uri() + " cannot be reached",
-                                            "go on",
+                                            "known collections continue",
                                             "2 of 3");
                         });
         ApiResponse unknown =
@@ -160,7 +165,7 @@ class MetadataOutageIT {
                                 assertThat(metadata().at("/warnings").toString())
                                         .contains(
                                                 "127.0.0.1:" + nodes.addresses().get(3).grpcPort(),
-                                                "changes nothing"));
+                                                "does not affect an existing cluster"));
         await().atMost(TIMEOUT).until(() -> createDatabase("all-the-same").status() == 200);
     }
 

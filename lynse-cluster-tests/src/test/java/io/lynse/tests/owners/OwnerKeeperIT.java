@@ -14,6 +14,7 @@ import io.lynse.coordinator.metadata.RaftMetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.tls.Tls;
@@ -180,14 +181,14 @@ class OwnerKeeperIT {
                         controller.change(
                                 List.of(all.get(0), all.get(0), all.get(1)),
                                 Deadline.after(TIMEOUT)),
-                "named twice");
+                "listed twice");
         assertInvalid(
                 () -> controller.change(List.of(UNKNOWN_NODE), Deadline.after(TIMEOUT)),
-                UNKNOWN_NODE.uri() + " is no node of this cluster");
+                UNKNOWN_NODE.uri() + " is not a node of this cluster");
         nodes.stop(2);
         assertInvalid(
                 () -> controller.change(all, Deadline.after(TIMEOUT)),
-                all.get(2).uri() + " does not answer");
+                all.get(2).uri() + " does not respond");
         await().atMost(TIMEOUT).until(() -> controller.status().owners().size() == 1);
         assertThat(uris(controller.status())).containsExactly(all.getFirst().uri());
         OwnerController standby =
@@ -210,13 +211,18 @@ class OwnerKeeperIT {
         nodes.wipe(0);
         nodes.start(0);
         await().atMost(TIMEOUT)
-                .until(
+                .untilAsserted(
                         () ->
-                                controller
-                                        .status()
-                                        .problems()
-                                        .toString()
-                                        .contains("metadata recover --from-cache"));
+                                assertThat(controller.status().problems())
+                                        .anyMatch(
+                                                problem ->
+                                                        problem.code()
+                                                                        == ProblemCode
+                                                                                .OWNER_DATA_LOST
+                                                                && problem.message()
+                                                                        .contains(
+                                                                                "metadata recover"
+                                                                                    + " --from-cache")));
         assertThat(
                         clients.at(nodes.addresses().getFirst().uri())
                                 .owner()

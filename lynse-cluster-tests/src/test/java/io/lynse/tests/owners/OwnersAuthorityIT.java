@@ -24,7 +24,6 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.cluster.ShardGroupId;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.inprocess.ShardNodes;
 
 import org.junit.jupiter.api.AfterEach;
@@ -164,8 +163,12 @@ class OwnersAuthorityIT {
         } catch (ConfigException noCluster) {
             rejected = String.valueOf(noCluster.getMessage());
         }
-        Troubleshooting.assertDocumented(
-                "A coordinator without a cluster file finds no cluster", rejected);
+        assertThat(rejected)
+                .contains(
+                        "no cluster was found",
+                        "store no metadata",
+                        "--metadata-owners",
+                        "--cluster-config FILE");
         for (NodeAddress node : nodes.addresses()) {
             assertThat(clients.at(node.uri()).owner().describe(deadline()).group())
                     .as("no Raft group was formed")
@@ -212,7 +215,7 @@ class OwnersAuthorityIT {
                                 assertThat(failed.error().message())
                                         .contains(
                                                 nodes.addresses().get(0).uri(),
-                                                "owners of the cluster's metadata"));
+                                                "the metadata owners have no quorum"));
         nodes.start(0);
         assertThat(OwnerKeeperIT.createDatabase(after, "again")).contains("db", "again");
     }
@@ -239,7 +242,7 @@ class OwnersAuthorityIT {
                                             .asString()
                                             .contains(
                                                     nodes.addresses().getFirst().uri(),
-                                                    "majority"));
+                                                    "no quorum"));
             assertThat(deadline.passed()).isFalse();
         }
         nodes.start(0);
@@ -285,9 +288,9 @@ class OwnersAuthorityIT {
         Files.writeString(directory.resolve("a.json"), "{\"format\": \"lynsedb-cl");
         assertThatThrownBy(() -> coordinator("a", nodes))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("a.json is damaged (line 1")
-                .hasMessageContaining("there was a cluster")
-                .hasMessageContaining("remove the file");
+                .hasMessageContaining("a.json is corrupt (line 1")
+                .hasMessageContaining("a cluster existed")
+                .hasMessageContaining("delete the file");
         Files.delete(directory.resolve("a.json"));
         assertThat(coordinator("a", nodes).image().databases()).isEmpty();
     }
@@ -301,7 +304,7 @@ class OwnersAuthorityIT {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(first.image().clusterId())
                 .hasMessageContaining(nodes.addresses().getFirst().uri())
-                .hasMessageContaining("owners of its own");
+                .hasMessageContaining("cannot share metadata owners");
         assertThat(directory.resolve("b.json")).doesNotExist();
     }
 
@@ -372,19 +375,19 @@ class OwnersAuthorityIT {
                         node -> clients.at(node.uri()));
         assertThatThrownBy(() -> recovery.recover(cached, deadline()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("still keeps metadata");
+                .hasMessageContaining("still stores the metadata");
         for (int node = 0; node < 3; node++) nodes.stop(node);
         for (int node = 0; node < 3; node++) nodes.wipe(node);
         nodes.start(0);
         nodes.start(1);
         assertThatThrownBy(() -> recovery.recover(cached, deadline()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("was not heard");
+                .hasMessageContaining("did not respond and may still store the metadata");
         nodes.start(2);
         recovery.recover(cached, Deadline.after(TIMEOUT));
         assertThatThrownBy(() -> recovery.recover(cached, deadline()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("there already");
+                .hasMessageContaining("recovery is complete");
         RaftMetadataAuthority after = coordinator("a", nodes);
         assertThat(OwnerKeeperIT.createDatabase(after, "new")).contains("kept", "new");
         assertThat(after.image().clusterId()).isEqualTo(cached.clusterId());
@@ -416,8 +419,8 @@ class OwnersAuthorityIT {
                         node -> clients.at(node.uri()));
         assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining(nodes.addresses().getFirst() + " still keeps metadata")
-                .hasMessageContaining("move the folder metadata");
+                .hasMessageContaining(nodes.addresses().getFirst() + " still stores the metadata")
+                .hasMessageContaining("move the metadata directory");
         nodes.stop(0);
         FileSystemUtils.deleteRecursively(nodes.metadataDirectory(0));
         nodes.start(0);
@@ -447,7 +450,7 @@ class OwnersAuthorityIT {
         stop(coordinator);
         assertThatThrownBy(() -> coordinator("a", nodes))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("put back to an older state")
+                .hasMessageContaining("restored to an older state")
                 .hasMessageContaining(directory.resolve("a.json").toString())
                 .hasMessageContaining(MetadataRecovery.COMMAND);
 
@@ -459,7 +462,7 @@ class OwnersAuthorityIT {
                         node -> clients.at(node.uri()));
         assertThatThrownBy(() -> recovery.recover(coordinator.image(), deadline()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("move the folder metadata");
+                .hasMessageContaining("move the metadata directory");
         nodes.stop(0);
         FileSystemUtils.deleteRecursively(nodes.metadataDirectory(0));
         nodes.start(0);

@@ -12,6 +12,7 @@ import io.lynse.coordinator.shardclient.GroupAssignment;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.ClusterImage;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
+
+import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -194,13 +197,15 @@ class ReplacedPrimaryIT {
 
         await().atMost(TIMEOUT)
                 .untilAsserted(
-                        () ->
-                                assertThat(
-                                                api.get("/cluster_info?tables=false")
-                                                        .params()
-                                                        .at("/shard_groups/0/reason")
-                                                        .asString())
-                                        .contains("was restarted", "force-promote"));
+                        () -> {
+                            JsonNode group =
+                                    api.get("/cluster_info?tables=false")
+                                            .params()
+                                            .at("/shard_groups/0");
+                            assertThat(group.path("reason_code").asString())
+                                    .isEqualTo(ProblemCode.WAITING_FOR_WITNESS.toString());
+                            assertThat(group.path("reason").asString()).contains("force-promote");
+                        });
         nodes.start(1);
         upsert("docs", 2000);
         assertThat(count("docs")).isEqualTo(3 * ROWS);

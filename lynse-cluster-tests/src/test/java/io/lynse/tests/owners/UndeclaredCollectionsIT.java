@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.testkit.http.Api;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.inprocess.Server;
 import io.lynse.tests.inprocess.ShardNodes;
 
@@ -77,12 +79,12 @@ class UndeclaredCollectionsIT {
                                             .isFalse();
                                     assertThat(info.at("/shard_groups/1/nodes/0/state").asString())
                                             .isEqualTo("not_joined");
-                                    assertThat(info.at("/degraded_reasons").toString())
-                                            .contains(
-                                                    nodeWithData.uri()
-                                                            + " is not_joined: this node holds data"
-                                                            + " of its own",
-                                                    "cluster adopt");
+                                    StatusProblems.assertReports(
+                                            info,
+                                            ProblemCode.NODE_NOT_HEALTHY,
+                                            nodeWithData.uri() + " is not_joined",
+                                            "standalone data",
+                                            "cluster adopt");
                                     assertThat(api.get("/metrics").text())
                                             .contains(
                                                     "lynse_node_healthy{group=\"sg1\",node=\""

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Runs the exact file and five commands of the cluster guide's "Quick Local Cluster". It uses the
@@ -58,6 +60,8 @@ public final class QuickLocalCluster implements AutoCloseable {
             """;
 
     private static final List<Integer> PORTS = List.of(7637, 7638, 7639, 7640, 7641);
+    private static final Pattern GUIDE_PORT =
+            Pattern.compile(PORTS.stream().map(String::valueOf).collect(Collectors.joining("|")));
 
     private final Path directory;
     private final List<Integer> ports;
@@ -108,11 +112,11 @@ public final class QuickLocalCluster implements AutoCloseable {
     }
 
     private String withPorts(String text) {
-        String replaced = text;
-        for (int i = 0; i < PORTS.size(); i++) {
-            replaced = replaced.replace(PORTS.get(i).toString(), ports.get(i).toString());
-        }
-        return replaced;
+        // One pass, because a substitute such as 17639 contains one of the guide's ports.
+        return GUIDE_PORT
+                .matcher(text)
+                .replaceAll(
+                        port -> ports.get(PORTS.indexOf(Integer.valueOf(port.group()))).toString());
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.metadata.Durability;
@@ -15,7 +16,7 @@ import io.lynse.shard.grpc.GrpcGroupMetadata;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
-import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.inprocess.RealNode;
 import io.lynse.tests.inprocess.Server;
 
@@ -155,8 +156,7 @@ class DegradedGroupIT {
         await().atMost(TIMEOUT).until(() -> RealGroup.hasApplied(replica, tampered));
         primary.transformMessagesTo(replica, UnaryOperator.identity());
         await().atMost(TIMEOUT).until(() -> divergenceMetric() == 1);
-        assertThat(degradedReasons())
-                .contains(replica.uri + " and its primary have different rows");
+        StatusProblems.assertReports(info(), ProblemCode.REPLICAS_DIVERGED, replica.uri);
 
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -181,17 +181,19 @@ class DegradedGroupIT {
         startInSync();
         restartReplica(new ApiKeys("wrong", List.of(KEY)));
         await().atMost(TIMEOUT).until(() -> group().at("/nodes/1/unreached").has(primary.uri));
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                degradedReasons()
-                                        .contains(replica.uri + " cannot reach " + primary.uri));
-        Troubleshooting.assertDocumented(
-                "Members of a shard group do not reach each other", degradedReasons());
+        awaitProblem(
+                ProblemCode.PEER_UNREACHABLE,
+                replica.uri + " cannot reach " + primary.uri,
+                "gRPC ports",
+                "API keys");
 
         restartReplica(ApiKeys.of(KEY));
         awaitInSync();
-        await().atMost(TIMEOUT).until(() -> !degradedReasons().contains("cannot reach"));
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                StatusProblems.messages(info(), ProblemCode.PEER_UNREACHABLE)
+                                        .isEmpty());
     }
 
     /**
@@ -203,13 +205,7 @@ class DegradedGroupIT {
         api.call("/cluster/set-min-active-members", Map.of("min_active_members", 2));
         write(0);
         replica.stop();
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                degradedReasons()
-                                        .contains(
-                                                "takes no writes: 1 of its 2 active members do not"
-                                                        + " answer"));
+        awaitProblem(ProblemCode.TOO_FEW_ACTIVE_MEMBERS, "1 of its 2 active members");
         assertThat(
                         api.post(
                                         "/upsert",
@@ -220,7 +216,7 @@ class DegradedGroupIT {
                                                         "vectors",
                                                         List.of(List.of(1, 0)))))
                                 .text())
-                .contains("waits for " + replica.uri);
+                .contains("waiting for " + replica.uri);
         replica.start();
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -244,13 +240,7 @@ class DegradedGroupIT {
         awaitCaughtUp();
 
         primary.stop();
-        await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                degradedReasons()
-                                        .contains(
-                                                "only force-promote has one lead that may lack"
-                                                        + " writes"));
+        awaitProblem(ProblemCode.PRIMARY_UNAVAILABLE, "force-promote");
         assertThat(group().at("/primary").asString()).isEqualTo(primary.uri);
         primary.start();
         await().atMost(TIMEOUT)
@@ -301,8 +291,9 @@ class DegradedGroupIT {
         return info().at("/shard_groups/0");
     }
 
-    private String degradedReasons() throws IOException {
-        return info().path("degraded_reasons").toString();
+    private void awaitProblem(ProblemCode code, String... details) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> StatusProblems.assertReports(info(), code, details));
     }
 
     private JsonNode info() throws IOException {

@@ -79,7 +79,9 @@ class DivergenceIT {
         Divergence divergence = Objects.requireNonNull(report(group, primary).divergence());
         assertThat(divergence.members()).isEqualTo(Set.of(divergent.identity()));
         assertThat(divergence.description())
-                .isEqualTo("collection 1 has 2 rows here, and as many others there");
+                .isEqualTo(
+                        "collection 1 has 2 rows on the primary and the same number of different"
+                                + " rows on the replica");
         assertThat(divergent.engine().storage().rebuildMarker()).isNull();
         assertThat(report(group, primary).integrity()).isEqualTo(DataIntegrity.WHOLE);
         assertThat(lastVector(divergent)).isNotEqualTo(lastVector(primary));

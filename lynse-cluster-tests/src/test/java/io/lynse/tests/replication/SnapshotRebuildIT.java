@@ -241,7 +241,7 @@ class SnapshotRebuildIT {
         group.metadata.apply(new Command.BindNode(RealGroup.ID, replica.uri, replica.id()));
         group.sendAssignment();
         await().atMost(TIMEOUT)
-                .until(() -> replica.catchUp().trouble().contains("cannot give its files"));
+                .until(() -> replica.catchUp().trouble().contains("cannot provide a snapshot"));
         assertThat(primary.probe(null).leads()).isTrue();
 
         var drop =

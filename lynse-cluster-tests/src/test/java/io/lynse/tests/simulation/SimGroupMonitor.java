@@ -110,7 +110,9 @@ final class SimGroupMonitor {
                 coordinator.address, uri.substring("http://".length()))) {
             coordinator.schedule(
                     World.MILLI,
-                    () -> complete.accept(new Observation.ConnectionRefused("nobody listens")));
+                    () ->
+                            complete.accept(
+                                    new Observation.ConnectionRefused("no process is listening")));
             return;
         }
         GroupView view = coordinator.assignment(group);

@@ -1,7 +1,7 @@
 package io.lynse.tests.simulation;
 
 /**
- * Thrown when an invariant is violated. The message starts with the invariant's name, which {@link
+ * Thrown when an invariant is violated. The message starts with the invariant's name, which {@code
  * PlantedBugsTest} matches.
  */
 public final class Violation extends RuntimeException {

@@ -3,9 +3,10 @@ package io.lynse.tests.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
-import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.linearizability.ProxyLink.FailureMode;
 
 import org.junit.jupiter.api.AfterAll;
@@ -74,9 +75,11 @@ class HttpFallbackIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> {
-                                Troubleshooting.assertDocumented(
-                                        "Data RPC is not used",
-                                        cluster.info().path("degraded_reasons").toString());
+                                StatusProblems.assertReports(
+                                        cluster.info(),
+                                        ProblemCode.HTTP_FALLBACK,
+                                        cluster.primaryUri(),
+                                        "gRPC port");
                                 assertThat(cluster.api.get("/metrics").text())
                                         .contains(
                                                 "lynse_node_transport{group=\"sg0\",node=\""

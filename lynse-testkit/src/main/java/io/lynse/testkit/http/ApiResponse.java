@@ -4,9 +4,17 @@ import tools.jackson.databind.JsonNode;
 
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /** A raw HTTP response. */
 public record ApiResponse(int status, HttpHeaders headers, byte[] body) {
+
+    // These errors have no code of their own. docker/check_sample.py and
+    // lynse-cluster-tests/python/client_check.py match the same texts.
+    private static final Pattern METADATA_ERROR =
+            Pattern.compile(
+                    "the cluster('s)? metadata|(this|no) metadata owner |the metadata owners (have"
+                            + " no quorum|are electing|did not commit|cannot confirm)");
 
     public String text() {
         return new String(body, StandardCharsets.UTF_8);
@@ -33,8 +41,12 @@ public record ApiResponse(int status, HttpHeaders headers, byte[] body) {
      */
     public boolean isMetadataUnavailable() {
         return (status == 503 || status == 504)
-                && (error().contains("the cluster's metadata")
-                        || error().contains("no active coordinator leader"));
+                && (isMetadataError() || error().contains("no active coordinator leader"));
+    }
+
+    /** Returns whether the error message names the cluster metadata or its owners as the cause. */
+    public boolean isMetadataError() {
+        return METADATA_ERROR.matcher(error()).find();
     }
 
     public ApiResponse orFail(String description) {

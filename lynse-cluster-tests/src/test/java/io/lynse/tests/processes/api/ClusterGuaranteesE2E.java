@@ -10,7 +10,6 @@ import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.BinaryBodyBuilder;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.processes.QuickLocalCluster;
 import io.lynse.tests.processes.SharedServers;
 import io.lynse.tests.processes.SharedServers.SharedCluster;
@@ -140,8 +139,7 @@ class ClusterGuaranteesE2E {
                                 + rows,
                         body);
         if (response.status() == 503 && response.isMetadataUnavailable()) return List.of();
-        boolean partly =
-                response.status() == 409 && response.error().contains("the cluster's metadata");
+        boolean partly = response.status() == 409 && response.isMetadataError();
         return (partly
                         ? response.json().path("written")
                         : response.orFail("bulk_add").params().path("ids"))
@@ -289,7 +287,8 @@ class ClusterGuaranteesE2E {
             for (ApiResponse rejected : sendDirectWrites(member.api())) {
                 assertThat(rejected.status()).as("%s: %s", member.name(), rejected).isEqualTo(409);
                 assertThat(rejected.error()).contains(api.base());
-                Troubleshooting.assertDocumented("A shard node refuses writes", rejected.error());
+                assertThat(rejected.error())
+                        .contains("is a member of shard group", "write through its coordinator at");
             }
         }
         Set<String> databases = new HashSet<>();

@@ -54,7 +54,7 @@ class AdoptedNodeE2E {
                 .contains(
                         "grown/packages: "
                                 + String.format("%,d", ROWS)
-                                + " rows copied, 0 were there, 1 marked as deleted were left out",
+                                + " rows copied, 0 already present, 1 deleted rows skipped",
                         "grown/not-used-yet: 0 rows copied");
         List<Object> sampleIds = List.of(0, ROWS - 2, "named");
         assertThat(rows(cluster, sampleIds)).isEqualTo(rows(node, sampleIds));
@@ -89,7 +89,7 @@ class AdoptedNodeE2E {
                 .contains(
                         "grown/packages: 1 rows copied, "
                                 + String.format("%,d", ROWS)
-                                + " were there");
+                                + " already present");
         assertThat(rows(cluster, List.of(7)).at("/2/0/newer").asBoolean()).isTrue();
         assertThat(cluster.call("/list_deleted_ids", PACKAGES).path("ids").toString())
                 .isEqualTo("[8]");

@@ -3,6 +3,7 @@ package io.lynse.tests.processes.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
@@ -89,7 +90,7 @@ class CopiedDirectoryE2E {
                 assertThat(node(adopted).path("node_id").asString()).isEqualTo(id);
                 assertThat(adopted.output())
                         .as("the replica caught up from the log")
-                        .doesNotContain("copy replaced by fetched files");
+                        .doesNotContain("installed snapshot, replacing the local data");
 
                 primary.kill();
                 group.awaitState(adopted, "primary");
@@ -133,7 +134,7 @@ class CopiedDirectoryE2E {
             JsonNode owners = group.api().coordinatorStatus();
             assertThat(owners.toString())
                     .contains(owner.uri())
-                    .doesNotContain("copied data directory");
+                    .doesNotContain(ProblemCode.OWNER_MISMATCH.toString(), "copied data directory");
             group.awaitCommand("switchover", Map.of("group", "sg1"));
         }
     }

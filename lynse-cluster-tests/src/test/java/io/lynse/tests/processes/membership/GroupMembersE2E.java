@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 
+import io.lynse.coordinator.status.NodeState;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
-import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.Traffic;
 
@@ -72,7 +74,7 @@ class GroupMembersE2E {
         assertRejected(
                 409,
                 group.sendCommand("add-replica", memberBody(standalone)),
-                "was written to by itself");
+                "has data from running standalone");
         assertRejected(
                 409,
                 group.sendCommand("add-replica", Map.of("group", "sg1", "uri", first.uri())),
@@ -81,7 +83,7 @@ class GroupMembersE2E {
                 400,
                 group.sendCommand(
                         "add-replica", Map.of("group", "sg0", "uri", "http://127.0.0.1:1")),
-                "uri: http://127.0.0.1:1 does not answer");
+                "uri: http://127.0.0.1:1 does not respond");
         assertRejected(
                 404,
                 group.sendCommand("add-replica", Map.of("group", "sg9", "uri", second.uri())),
@@ -93,17 +95,17 @@ class GroupMembersE2E {
         assertRejected(
                 400,
                 group.sendCommand("rebuild", memberBody(second)),
-                "uri: " + second.uri() + " is no member");
+                "uri: " + second.uri() + " is not a member");
         assertRejected(
                 409,
-                group.sendCommand("switchover", Map.of("group", "sg0")),
-                "no other active member");
+                group.sendCommand("use switchover", Map.of("group", "sg0")),
+                "has no in-sync replica");
         assertRejected(
                 409,
                 group.sendCommand(
                         "force-promote",
                         Map.of("group", "sg0", "to", first.uri(), "accept_data_loss", true)),
-                "switch over");
+                "use switchover");
         assertThat(group.state(second)).isEmpty();
         assertThat(group.state(standalone)).isEmpty();
     }
@@ -126,7 +128,10 @@ class GroupMembersE2E {
                 () -> {
                     group.awaitCommand("rebuild", memberBody(second));
                     await().atMost(TIMEOUT)
-                            .until(() -> second.output().contains("an operator has it rebuilt"));
+                            .until(
+                                    () ->
+                                            second.output()
+                                                    .contains("an operator requested a rebuild"));
                     group.awaitState(second, "active");
                     group.awaitCommand("mark-stale", memberBody(second));
                     group.awaitState(second, "active");
@@ -142,18 +147,18 @@ class GroupMembersE2E {
             await().atMost(TIMEOUT).until(() -> traffic.requests() > 20 || !traffic.isAlive());
             // A retry after a lost response would switch back, so the next two switchovers name
             // their target.
-            group.awaitCommand("switchover", Map.of("group", "sg0"));
+            group.awaitCommand("use switchover", Map.of("group", "sg0"));
             assertSwitchesOverTo(first);
             assertSwitchesOverTo(second);
         }
         assertThat(group.count(written)).isEqualTo(traffic.requests() / 2);
         // A switchover whose response was lost is not counted.
-        assertThat(group.promotions("switchover")).isPositive();
+        assertThat(group.promotions("use switchover")).isPositive();
     }
 
     private void assertSwitchesOverTo(Node next) {
         JsonNode result =
-                group.awaitCommand("switchover", Map.of("group", "sg0", "to", next.uri()));
+                group.awaitCommand("use switchover", Map.of("group", "sg0", "to", next.uri()));
         assertThat(result.path("primary").asString()).isEqualTo(next.uri());
         assertThat(result.at("/replicas/0/state").asString())
                 .as("the old primary has every acknowledged write")
@@ -181,7 +186,7 @@ class GroupMembersE2E {
     void reportsWhyAReplicaIsUnavailable() throws IOException {
         first.kill();
         underLoad(() -> group.awaitState(first, "stale"));
-        awaitDocumentedReason("Replica becomes stale");
+        awaitProblem(ProblemCode.REPLICA_OUT_OF_SYNC, first.uri(), "is stale");
         // Simulates a firewall that lets only the node's HTTP port through.
         HttpServer httpOnly =
                 HttpServer.create(
@@ -194,24 +199,21 @@ class GroupMembersE2E {
                 });
         httpOnly.start();
         try {
-            awaitDocumentedReason("A node answers by HTTP alone");
+            awaitProblem(
+                    ProblemCode.NODE_NOT_HEALTHY,
+                    first.uri() + " is " + NodeState.GRPC_UNREACHABLE,
+                    "gRPC port");
         } finally {
             httpOnly.stop(0);
         }
     }
 
-    private void awaitDocumentedReason(String symptom) {
+    private void awaitProblem(ProblemCode code, String... details) {
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
-                                Troubleshooting.assertDocumented(
-                                        symptom,
-                                        group.api()
-                                                .get("/cluster_info")
-                                                .orFail("info")
-                                                .params()
-                                                .path("degraded_reasons")
-                                                .toString()));
+                                StatusProblems.assertReports(
+                                        group.api().clusterInfo(), code, details));
     }
 
     @Test
@@ -228,7 +230,7 @@ class GroupMembersE2E {
                                         group.sendCommand("force-promote", forced),
                                         "accept_data_loss",
                                         "LSN",
-                                        "lost for good"));
+                                        "permanently lost"));
         assertThat(group.state(first)).isEqualTo("stale");
         JsonNode result =
                 group.awaitCommand(
@@ -236,7 +238,7 @@ class GroupMembersE2E {
                         RequestBodies.merge(forced, Map.of("accept_data_loss", true)));
         assertThat(result.path("primary").asString()).isEqualTo(first.uri());
         assertThat(result.path("unconfirmed").toString()).contains(second.uri());
-        assertThat(group.coordinator().output()).contains("was promoted to epoch");
+        assertThat(group.coordinator().output()).contains("was force-promoted to epoch");
         assertThat(group.promotions("forced")).isPositive();
         underLoad(
                 () -> {

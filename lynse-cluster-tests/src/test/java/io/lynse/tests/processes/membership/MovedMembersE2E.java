@@ -53,7 +53,7 @@ class MovedMembersE2E {
                 Node movedPrimary = onNewPort(primary)) {
             ApiResponse early = group.sendCommand("move", moveBody(replica, movedReplica));
             assertThat(early.status()).as("%s", early).isEqualTo(409);
-            assertThat(early.error()).contains(replica.uri(), "still answers there");
+            assertThat(early.error()).contains(replica.uri(), "still responds at its old address");
             replica.stop();
             write();
             movedReplica.start().awaitReady();

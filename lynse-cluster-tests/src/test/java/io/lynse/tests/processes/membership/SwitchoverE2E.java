@@ -163,7 +163,8 @@ class SwitchoverE2E {
                                                 old.output()
                                                         .substring(before)
                                                         .contains(
-                                                                "copy replaced by fetched files"));
+                                                                "installed snapshot, replacing the"
+                                                                        + " local data"));
                         group.awaitState(old, "active");
                     });
         }

@@ -145,7 +145,7 @@ class CoordinatorsE2E {
                     .isEqualTo(afterTakeover.at("/shard_groups/" + group + "/primary_epoch"));
         }
         await().atMost(TIMEOUT)
-                .until(() -> first.output().contains("this coordinator leads no more"));
+                .until(() -> first.output().contains("this coordinator is no longer the leader"));
     }
 
     /** The remaining coordinator is the one that was paused, so no new one needs to be started. */

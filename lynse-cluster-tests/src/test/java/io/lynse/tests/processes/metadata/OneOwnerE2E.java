@@ -3,12 +3,14 @@ package io.lynse.tests.processes.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
+import io.lynse.tests.StatusProblems;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,13 +64,15 @@ class OneOwnerE2E {
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () ->
-                                assertThat(metadata().path("degraded_reasons").toString())
-                                        .contains("metadata recover --from-cache"));
+                                StatusProblems.assertReports(
+                                        metadata(),
+                                        ProblemCode.OWNER_DATA_LOST,
+                                        "metadata recover --from-cache"));
         upsert("without");
         ApiResponse rejected =
                 coordinator.api().post("/create_database", Map.of("database_name", "more"));
         assertThat(rejected.status()).isEqualTo(503);
-        assertThat(rejected.error()).contains(owner.uri(), "go on");
+        assertThat(rejected.error()).contains(owner.uri(), "known collections continue");
         assertThat(coordinator.api().get("/metrics").text())
                 .contains("lynse_metadata_degraded 1.0", "lynse_meta_decides 0.0");
 
@@ -97,7 +101,8 @@ class OneOwnerE2E {
                 .untilAsserted(
                         () -> assertThat(metadata().path("healthy_owners").asInt()).isEqualTo(3));
         assertThat(metadata().path("mode").asString()).isEqualTo("replicated");
-        assertThat(metadata().path("warnings").toString()).contains("changes nothing");
+        assertThat(metadata().path("warnings").toString())
+                .contains("does not affect an existing cluster");
         assertThat(
                         coordinator
                                 .api()

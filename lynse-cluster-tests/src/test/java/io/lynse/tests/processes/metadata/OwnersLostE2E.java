@@ -6,13 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.model.cluster.GrpcPort;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.StatusProblems;
 import io.lynse.wire.v1.DescribeOwnerRequest;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.OwnerReport;
@@ -153,19 +154,23 @@ class OwnersLostE2E {
             assertThat(response.status()).isIn(i == 0 ? List.of(503, 504) : List.of(503));
             assertThat(response.error()).contains(lost.getFirst().uri(), lost.getLast().uri());
             if (i > 0) {
-                Troubleshooting.assertDocumented("Metadata owner is unreachable", response.error());
+                assertThat(response.error())
+                        .contains(
+                                "the metadata owners have no quorum",
+                                "known collections continue",
+                                "2 of 3",
+                                "start the missing owners");
             }
             writeAndRead("row-" + i);
         }
-        Troubleshooting.assertDocumented(
-                "`metadata.degraded` is true", status().at("/degraded_reasons").toString());
+        StatusProblems.assertReports(
+                status(), ProblemCode.OWNER_UNRESPONSIVE, "bin/lynse cluster change-owners");
         ApiResponse unconfirmed =
                 coordinator
                         .api()
                         .post("/search", RequestBodies.merge(ROWS, Map.of("vector", List.of(1.0))));
-        Troubleshooting.assertDocumented(
-                "Search misses recent writes",
-                unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""));
+        assertThat(unconfirmed.headers().firstValue("X-Lynse-Unconfirmed").orElse(""))
+                .contains("no quorum", "may be stale");
         for (Node owner : lost) owner.start();
         lost.forEach(Node::awaitReady);
         awaitCreated("two-again");

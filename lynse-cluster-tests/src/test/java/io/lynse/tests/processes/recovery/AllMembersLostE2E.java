@@ -3,10 +3,11 @@ package io.lynse.tests.processes.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Node;
-import io.lynse.tests.docs.Troubleshooting;
+import io.lynse.tests.StatusProblems;
 import io.lynse.tests.processes.ReplicatedGroup;
 import io.lynse.tests.processes.RowRouting;
 
@@ -111,10 +112,11 @@ class AllMembersLostE2E {
                         () -> {
                             ApiResponse rejected = upsert(-1);
                             assertThat(rejected.status()).as("%s", rejected).isEqualTo(503);
-                            assertThat(rejected.error()).contains("sg0", "waits for " + node.uri());
+                            assertThat(rejected.error())
+                                    .contains("sg0", "waiting for " + node.uri());
                         });
-        String degradedReasons = group.api().clusterInfo().path("degraded_reasons").toString();
-        Troubleshooting.assertDocumented("A shard group has no primary", degradedReasons);
+        StatusProblems.assertReports(
+                group.api().clusterInfo(), ProblemCode.PRIMARY_UNAVAILABLE, "sg0", node.uri());
     }
 
     private void write() {

@@ -58,7 +58,7 @@ class FailedDiskE2E {
                             });
             ApiResponse ready = first.api().get("/readyz");
             assertThat(ready.status()).isEqualTo(503);
-            assertThat(ready.text()).contains("takes part no more", "started again");
+            assertThat(ready.text()).contains("replication stopped", "to be restarted");
             assertThat(first.awaitExit()).isEqualTo(EXIT_CODE);
 
             Files.move(movedLog, log);

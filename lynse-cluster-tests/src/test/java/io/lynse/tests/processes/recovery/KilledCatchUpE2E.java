@@ -273,7 +273,7 @@ class KilledCatchUpE2E {
         System.out.printf("%s: %d of %d kills hit the recovery%n", recoveryPath, kills, KILLS);
         assertThat(kills).as("kills before it had caught up").isEqualTo(KILLS);
         awaitActiveAndEqual();
-        assertThat(replica().output().contains("copy replaced by fetched files"))
+        assertThat(replica().output().contains("installed snapshot, replacing the local data"))
                 .isEqualTo(recoveryPath == RecoveryPath.FILES);
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)

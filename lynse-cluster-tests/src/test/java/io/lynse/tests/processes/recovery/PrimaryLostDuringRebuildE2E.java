@@ -94,8 +94,8 @@ class PrimaryLostDuringRebuildE2E {
                             assertThat(rejected.error())
                                     .contains(
                                             "accept_data_loss",
-                                            "Its copy is damaged",
-                                            "an operator has it rebuilt");
+                                            "Its data is corrupt",
+                                            "an operator requested a rebuild");
                         });
         assertThat(group.state(replica)).isEqualTo("stale");
 
@@ -120,7 +120,7 @@ class PrimaryLostDuringRebuildE2E {
         primary.start().awaitReady();
         group.awaitState(primary, "primary");
         group.awaitState(replica, "active");
-        assertThat(replica.output()).contains("copy replaced by fetched files");
+        assertThat(replica.output()).contains("installed snapshot, replacing the local data");
         assertThat(group.count(collection)).isEqualTo(ROWS + 1);
     }
 }

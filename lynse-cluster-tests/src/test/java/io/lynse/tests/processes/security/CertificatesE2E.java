@@ -13,7 +13,6 @@ import io.lynse.testkit.process.Certificate;
 import io.lynse.testkit.process.Cluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.docs.Troubleshooting;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,9 +147,8 @@ class CertificatesE2E {
                                             .path("state")
                                             .asString()
                                             .equals("wrong_certificate"));
-            Troubleshooting.assertDocumented(
-                    "A node's certificate is not believed",
-                    primaryStatus().get("reason").stringValue());
+            assertThat(primaryStatus().get("reason").stringValue())
+                    .contains("certificate verification failed", "--tls-authority");
             // Twice the time after which an unresponsive primary would be replaced.
             await().during(Duration.ofSeconds(16))
                     .atMost(TIMEOUT)

@@ -7,7 +7,6 @@ import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
-import io.lynse.tests.docs.Troubleshooting;
 import io.lynse.tests.processes.SharedServers;
 import io.lynse.tests.processes.SharedServers.SharedNode;
 
@@ -101,7 +100,7 @@ class BadStartE2E {
         Exit exit = run(List.of("serve", "--role", "coordinator"));
 
         assertThat(exit.code()).as(exit.output()).isEqualTo(2);
-        Troubleshooting.assertDocumented("Coordinator will not start", exit.output());
+        assertThat(exit.output()).contains("a coordinator needs --cluster-config FILE");
     }
 
     @Test
@@ -119,7 +118,7 @@ class BadStartE2E {
 
         assertThat(exit.code()).as(exit.output()).isNotZero();
         assertThat(exit.output()).contains("cluster.json").doesNotContain("Exception", "\tat ");
-        Troubleshooting.assertDocumented("The cluster file has no shard group", exit.output());
+        assertThat(exit.output()).contains("requires at least one shard group");
     }
 
     @Test
@@ -201,8 +200,10 @@ class BadStartE2E {
                         "lynse serve: a new cluster cannot be formed",
                         "http://127.0.0.1:" + ports.getFirst() + " ")
                 .doesNotContain("\tat ");
-        Troubleshooting.assertDocumented(
-                "Coordinator waits at its first start, then ends", exit.output());
+        assertThat(exit.output())
+                .contains(
+                        "some configured nodes did not respond",
+                        "cannot be reached at its gRPC port");
         assertThat(directory.resolve("cluster_state.cache.json")).doesNotExist();
     }
 
@@ -212,11 +213,7 @@ class BadStartE2E {
         try (Node coordinator =
                 Node.coordinator(ports.get(1), directory, "--metadata-wait-secs", "3600").start()) {
             await().atMost(Duration.ofSeconds(120))
-                    .until(
-                            () ->
-                                    coordinator
-                                            .output()
-                                            .contains("waiting for every configured node"));
+                    .until(() -> coordinator.output().contains("waiting for all configured nodes"));
             coordinator.stop();
         }
     }

@@ -16,7 +16,8 @@ import java.util.TreeSet;
 
 /**
  * A shard group as coordinators see it: a single store of collections that is sometimes
- * unavailable. Replication within a group is covered by {@link Simulation}.
+ * unavailable. Replication within a group is covered by {@link
+ * io.lynse.tests.simulation.Simulation}.
  */
 final class CatalogGroup {
 

@@ -91,7 +91,7 @@ final class CatalogSimulation {
     /**
      * Runs one seed and returns the final state.
      *
-     * @throws Violation if an invariant is violated
+     * @throws io.lynse.tests.simulation.Violation if an invariant is violated
      */
     static CatalogSimulation run(long seed, Bug bug) {
         var cluster = new CatalogSimulation(seed, bug);
