@@ -133,8 +133,13 @@ final class Borders {
                         onlyIn("org.apache.ratis..", "shard.metadata"),
                         "CoordinatorWithRaft"),
                 new Border(
-                        "only the prober and the application wiring use circuit breakers",
-                        onlyIn("io.github.resilience4j..", "coordinator.health", "coordinator.app"),
+                        "only health probes, failover and the application wiring use circuit"
+                                + " breakers",
+                        onlyIn(
+                                "io.github.resilience4j..",
+                                "coordinator.health",
+                                "coordinator.failover",
+                                "coordinator.app"),
                         "WriteWithBreaker"),
                 new Border(
                         "the CLI uses only the JDK for HTTP",

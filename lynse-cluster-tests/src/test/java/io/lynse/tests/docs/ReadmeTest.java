@@ -26,15 +26,16 @@ class ReadmeTest {
             Pattern.compile("(?:^|[\\s`(])((?:bin|docker|samples|lynse-[a-z-]+|\\.ci)/[\\w./-]+)");
 
     private static final Pattern CLASS_NAME =
-            Pattern.compile("[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+)[.`]");
+            Pattern.compile(
+                    "[`/]([A-Z][a-z]+(?:[A-Z][A-Za-z0-9]*)+|Applier|Pipeline|Checkpoints)[.`]");
 
     /** By file suffix, the pattern that finds the names that a file defines. */
     private static final Map<String, Pattern> DEFINITIONS =
             Map.of(
                     ".java",
                             Pattern.compile(
-                                    "\\b(?:class |interface |record |enum |import"
-                                            + " [a-z0-9.]+)([A-Z]\\w+)"),
+                                    "\\b(?:class |interface |record |enum |NAME = \""
+                                            + "|import [a-z0-9.]+)([A-Z]\\w+)"),
                     ".proto", Pattern.compile("\\b(?:message|service|rpc|enum) ([A-Z]\\w+)"),
                     ".tla", Pattern.compile("\\b([A-Z]\\w+)"),
                     ".cfg", Pattern.compile("\\b([A-Z]\\w+)"));
@@ -102,8 +103,8 @@ class ReadmeTest {
     }
 
     /**
-     * Returns the types that the Java sources declare or import, the gRPC messages and calls, and
-     * the modules and operators of the TLA+ model.
+     * Returns the types that the Java sources declare or import, the Lucene format names, the gRPC
+     * messages and calls, and the modules and operators of the TLA+ model.
      */
     private static Set<String> definedNames() throws IOException {
         var names = new HashSet<String>();
