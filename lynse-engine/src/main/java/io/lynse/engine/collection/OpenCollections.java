@@ -152,7 +152,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                                             .covered(appliedLsn(id))));
             log.atInfo()
                     .addKeyValue("collection", id)
-                    .addKeyValue("flushed_lsn", flushedLsn)
+                    .addKeyValue("folded_lsn", flushedLsn)
                     .log("reopened collection after disk space was freed");
         }
         return lowest;

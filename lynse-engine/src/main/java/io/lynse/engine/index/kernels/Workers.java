@@ -22,10 +22,10 @@ final class Workers {
      * @param workers the maximum number of threads, including the caller
      */
     static void run(Executor executor, int workers, Runnable work) {
-        List<Helper> helpers = new ArrayList<>();
+        List<Worker> helpers = new ArrayList<>();
         try {
             for (int i = 1; i < workers; i++) {
-                var helper = new Helper(work);
+                var helper = new Worker(work);
                 executor.execute(helper);
                 helpers.add(helper);
             }
@@ -35,17 +35,17 @@ final class Workers {
         try {
             work.run();
         } finally {
-            helpers.forEach(Helper::cancelOrAwait);
+            helpers.forEach(Worker::cancelOrAwait);
         }
-        helpers.forEach(Helper::rethrow);
+        helpers.forEach(Worker::rethrow);
     }
 
-    private static final class Helper implements Runnable {
+    private static final class Worker implements Runnable {
         private final AtomicBoolean claimed = new AtomicBoolean();
         private final CompletableFuture<Void> completion = new CompletableFuture<>();
         private final Runnable work;
 
-        Helper(Runnable work) {
+        Worker(Runnable work) {
             this.work = work;
         }
 
