@@ -1,10 +1,14 @@
 package io.lynse.shard.app;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /** Measures the total size of the files in a directory tree. */
 final class DiskUsage {
@@ -12,22 +16,37 @@ final class DiskUsage {
     private DiskUsage() {}
 
     /**
-     * Returns the size in bytes, or 0 if the directory does not exist. A file that is deleted
-     * during the walk counts as 0.
+     * Returns the size in bytes, or 0 if the directory does not exist. A file or subdirectory that
+     * is unreadable, or is deleted during the walk, counts as 0.
      */
     static long bytes(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).mapToLong(DiskUsage::size).sum();
-        } catch (IOException | UncheckedIOException unreadable) {
-            return 0;
+        var visitor = new SizeVisitor();
+        try {
+            Files.walkFileTree(directory, visitor);
+        } catch (IOException unexpected) {
+            throw new UncheckedIOException(unexpected); // the visitor never throws
         }
+        return visitor.bytes;
     }
 
-    private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (IOException deleted) {
-            return 0;
+    /** Sums file sizes and skips errors. {@link Files#walk} would abort at the first error. */
+    private static final class SizeVisitor extends SimpleFileVisitor<Path> {
+        private long bytes;
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (attributes.isRegularFile()) bytes += attributes.size();
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException failure) {
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) {
+            return FileVisitResult.CONTINUE;
         }
     }
 }

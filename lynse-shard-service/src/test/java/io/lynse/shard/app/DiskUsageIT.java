@@ -1,0 +1,45 @@
+package io.lynse.shard.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+
+class DiskUsageIT {
+
+    @TempDir Path directory;
+
+    @Test
+    void sumsNestedFiles() throws IOException {
+        Files.write(directory.resolve("a"), new byte[10]);
+        Files.write(Files.createDirectory(directory.resolve("nested")).resolve("b"), new byte[5]);
+        assertThat(DiskUsage.bytes(directory)).isEqualTo(15);
+        assertThat(DiskUsage.bytes(directory.resolve("missing"))).isZero();
+    }
+
+    @Test
+    void countsRemainingFilesWhileOthersAreDeleted() throws Exception {
+        Files.write(directory.resolve("stable"), new byte[100]);
+        var churn =
+                new FutureTask<Boolean>(
+                        () -> {
+                            for (int i = 0; i < 2000; i++) {
+                                Files.delete(Files.createFile(directory.resolve("empty" + i)));
+                            }
+                            return true;
+                        });
+        Thread.ofPlatform().start(churn);
+        try {
+            do {
+                assertThat(DiskUsage.bytes(directory)).isEqualTo(100);
+            } while (!churn.isDone());
+        } finally {
+            churn.get();
+        }
+    }
+}
