@@ -25,7 +25,9 @@ import io.lynse.wire.v1.HoldRequest;
 import io.lynse.wire.v1.WantedBytes;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -35,6 +37,7 @@ final class SnapshotService extends CheckpointFilesGrpc.CheckpointFilesImplBase 
 
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int FILES_PER_MESSAGE = 4096;
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final SnapshotLeases leases;
     private final Consumer<Fence> requirePrimary;
@@ -178,11 +181,18 @@ final class SnapshotService extends CheckpointFilesGrpc.CheckpointFilesImplBase 
                                     try {
                                         writer.run();
                                         out.complete();
-                                    } catch (IOException disconnected) {
-                                        // The caller disconnected or its deadline passed, so there
-                                        // is no one to notify.
-                                    } catch (InterruptedException interrupted) {
+                                    } catch (InterruptedException
+                                            | InterruptedIOException stopping) {
+                                        // Otherwise the caller would wait until its deadline.
+                                        out.fail(
+                                                new LynseException(
+                                                        new LynseError.Unavailable(
+                                                                "the node is stopping",
+                                                                RETRY_AFTER),
+                                                        stopping));
                                         Thread.currentThread().interrupt();
+                                    } catch (IOException disconnected) {
+                                        // The call was cancelled or its deadline passed.
                                     } catch (RuntimeException failure) {
                                         out.fail(failure);
                                     }

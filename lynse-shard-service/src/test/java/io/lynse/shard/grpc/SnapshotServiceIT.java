@@ -2,7 +2,12 @@ package io.lynse.shard.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.error.LynseError;
@@ -24,12 +29,17 @@ import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.RemoteSnapshotSource;
 import io.lynse.shard.snapshot.SnapshotFetch;
+import io.lynse.shard.snapshot.SnapshotLeases;
+import io.lynse.storage.resource.RateLimiter;
 import io.lynse.storage.snapshot.IncomingFiles.MissingRange;
 import io.lynse.storage.snapshot.SnapshotContents;
 import io.lynse.wire.Wire;
+import io.lynse.wire.v1.CheckpointFilesGrpc;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.FetchRequest;
+import io.lynse.wire.v1.WantedBytes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,8 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +74,7 @@ class SnapshotServiceIT {
 
     @BeforeEach
     void start() throws IOException {
-        shard = RunningShard.open(temporary.resolve("giver"), ApiKeys.of(KEY), KEY);
+        shard = RunningShard.open(temporary.resolve("source"), ApiKeys.of(KEY), KEY);
         shard.promote(4);
         shard.write(
                 4,
@@ -78,7 +90,7 @@ class SnapshotServiceIT {
                         .setDimension(DIMENSION)
                         .build());
         for (int batch = 0; batch < 4; batch++) write(1 + batch * 400, 400);
-        receiver = Engine.open(EngineSettings.of(temporary.resolve("taker")));
+        receiver = Engine.open(EngineSettings.of(temporary.resolve("receiver")));
         sources = new GrpcSnapshotSources(receiver.nodeId(), NodeChannels.factory(KEY, Tls.NONE));
     }
 
@@ -122,6 +134,60 @@ class SnapshotServiceIT {
             return thrown.error();
         }
         throw new AssertionError("expected the call to fail");
+    }
+
+    @Test
+    void interruptedFetchEndsTheCall() throws IOException {
+        // At one byte per second, the fetch sleeps in the rate limiter until it is interrupted.
+        var rate = new RateLimiter(1, System::nanoTime);
+        Duration _ = rate.reserve(1000);
+        var sender = new CompletableFuture<Thread>();
+        try (var leases =
+                new SnapshotLeases(
+                        shard.engine.storage()::leaseSnapshot,
+                        CatchUpSettings.DEFAULT,
+                        System::nanoTime)) {
+            var service =
+                    new SnapshotService(
+                            leases,
+                            _ -> {},
+                            rate,
+                            task -> sender.complete(Thread.ofPlatform().daemon().start(task)));
+            var request =
+                    FetchRequest.newBuilder()
+                            .setCheckpointId(leases.acquire(receiver.nodeId(), false).id())
+                            .addWanted(WantedBytes.newBuilder().setFile(0).setBytes(1))
+                            .build();
+            Server server =
+                    NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                            .addService(service)
+                            .build()
+                            .start();
+            ManagedChannel channel =
+                    NodeChannels.factory(KEY, Tls.NONE).apply("127.0.0.1:" + server.getPort());
+            try {
+                var pieces =
+                        CheckpointFilesGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                                .fetch(request);
+                Thread.ofVirtual()
+                        .start(
+                                () -> {
+                                    Thread thread = sender.join();
+                                    await().until(
+                                                    () ->
+                                                            thread.getState()
+                                                                    == Thread.State.TIMED_WAITING);
+                                    thread.interrupt();
+                                });
+                assertThatThrownBy(pieces::hasNext)
+                        .extracting(failure -> Status.fromThrowable(failure).getCode())
+                        .isEqualTo(Status.Code.UNAVAILABLE);
+            } finally {
+                channel.shutdownNow();
+                server.shutdownNow();
+            }
+        }
     }
 
     @Test
