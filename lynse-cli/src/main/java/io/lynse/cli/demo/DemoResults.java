@@ -28,7 +28,7 @@ record DemoResults(
         json.put("vectors", vectors);
         json.put("dim", dim);
         json.put("recall_at_10", roundDown(recallAt10, 1e6));
-        json.put("search_p50_ms", roundDown(searchP50Millis, 1e3));
+        json.put("search_p50_ms", roundUp(searchP50Millis, 1e3));
         json.put("search_qps", roundDown(searchQps, 10));
         json.put("ingest_vectors_per_s", roundDown(ingestRowsPerSecond, 10));
         return JsonMapper.shared().writeValueAsString(json);
@@ -37,5 +37,10 @@ record DemoResults(
     // Rounds down, so that recall and throughput are never overstated.
     private static double roundDown(double value, double steps) {
         return Math.floor(value * steps) / steps;
+    }
+
+    // Rounds up, so that latency is never understated.
+    private static double roundUp(double value, double steps) {
+        return Math.ceil(value * steps) / steps;
     }
 }

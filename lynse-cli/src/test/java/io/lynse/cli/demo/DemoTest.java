@@ -22,8 +22,8 @@ import java.util.Map;
 class DemoTest {
 
     @Test
-    void jsonResultHasSixKeysAndRoundsDown() {
-        String line = new DemoResults(5000, 384, 0.99999999, 1.23456, 412.37, 20_123.49).toJson();
+    void jsonResultHasSixKeysAndRoundsConservatively() {
+        String line = new DemoResults(5000, 384, 0.99999999, 1.23416, 412.37, 20_123.49).toJson();
         JsonNode json = JsonMapper.shared().readTree(line);
         assertThat(line).doesNotContain("\n");
         assertThat(json.propertyNames())
@@ -36,6 +36,7 @@ class DemoTest {
                         "ingest_vectors_per_s");
         assertThat(json.path("vectors").longValue()).isEqualTo(5000);
         assertThat(json.path("recall_at_10").doubleValue()).isEqualTo(0.999999);
+        assertThat(json.path("search_p50_ms").doubleValue()).isEqualTo(1.235);
         assertThat(json.path("search_qps").doubleValue()).isEqualTo(412.3);
         assertThat(
                         JsonMapper.shared()
