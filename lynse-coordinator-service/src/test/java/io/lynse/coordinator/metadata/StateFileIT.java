@@ -70,9 +70,9 @@ class StateFileIT {
         List<String> keys =
                 text.lines()
                         .filter(line -> line.matches(" {2}\"[a-z_]+\".*"))
-                        .map(line -> line.strip().replaceAll("\".*", ""))
+                        .map(line -> line.split("\"", 3)[1])
                         .toList();
-        assertThat(keys).isSorted().isNotEmpty();
+        assertThat(keys).isSorted().contains("bucket_count", "databases");
         assertThat(directory.resolve("deep")).isDirectoryNotContaining("glob:**.tmp");
     }
 
