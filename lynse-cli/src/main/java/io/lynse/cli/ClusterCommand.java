@@ -68,8 +68,8 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "change-owners",
             description =
-                    "Sets the shard nodes that store the cluster metadata. Specify one node, or at"
-                            + " least three.")
+                    "Sets the shard nodes that store the cluster metadata. Specify an odd number of"
+                            + " nodes, such as 1, 3 or 5.")
     int changeOwners(
             @Parameters(
                             paramLabel = "URI",

@@ -97,8 +97,8 @@ public final class CoordinatorOptions {
             paramLabel = "URI",
             split = ",",
             description =
-                    "shard nodes that store the cluster metadata (one, or at least three); default:"
-                            + " from cluster.json, then "
+                    "shard nodes that store the cluster metadata (an odd number, such as 1, 3 or"
+                            + " 5); default: from cluster.json, then "
                             + OWNERS_VARIABLE
                             + ", otherwise inferred")
     private List<String> metadataOwners = List.of();

@@ -37,8 +37,8 @@ final class OperatorController {
     }
 
     /**
-     * Sets the metadata owners to {@code owners}: one shard node, or at least three. Responds when
-     * the new owners store the metadata.
+     * Sets the metadata owners to {@code owners}: an odd number of shard nodes. Responds when the
+     * new owners store the metadata.
      */
     @PostMapping("/cluster/change-owners")
     Envelope changeOwners(JsonObject body, Deadline deadline) {
