@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Backend operations as simple as they can be: maps under one lock, exact search over all rows. It
- * keeps the promises of the interface, so that tests of the HTTP layer see a service that behaves.
+ * A minimal backend for tests of the HTTP layer: maps under one lock, and exact search over all
+ * rows. It honors the contracts of the backend interfaces.
  */
 public final class InMemoryDatabases
         implements CatalogOperations,
@@ -73,8 +73,8 @@ public final class InMemoryDatabases
      * Marks all later reads as unconfirmed with the given reason. A null reason makes them
      * confirmed again.
      */
-    synchronized void unconfirmedReason(@Nullable String why) {
-        unconfirmedReason = why;
+    synchronized void unconfirmedReason(@Nullable String reason) {
+        unconfirmedReason = reason;
     }
 
     /** Returns the options of the last read. */

@@ -1,4 +1,7 @@
-/** Operator commands that change the primary or the members of a shard group. */
+/**
+ * Operator commands that change a shard group's primary, its members and their addresses, or {@code
+ * min_active_members}.
+ */
 @NullMarked
 package io.lynse.coordinator.admin;
 

@@ -75,7 +75,7 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         TaggedCircuitBreakerMetrics.ofCircuitBreakerRegistry(breakers).bindTo(registry);
         Gauge.builder("lynse.meta.epoch", authority, source -> source.image().metaEpoch())
-                .description("version of the cluster's metadata")
+                .description("version of the cluster metadata")
                 .register(registry);
         Gauge.builder(
                         "lynse.meta.owners",

@@ -25,7 +25,7 @@ import java.util.UUID;
 class CoordinatorPeering {
 
     @Bean(initMethod = "start")
-    LeaseController leaseKeeper(
+    LeaseController leaseController(
             MetadataAuthority authority, StateFile cache, CoordinatorSettings settings) {
         var self = new LeaseImage.Holder(settings.coordinatorId(), UUID.randomUUID().toString());
         LeaseImage.Holder predecessor =

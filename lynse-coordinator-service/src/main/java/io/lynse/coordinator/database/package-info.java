@@ -1,4 +1,4 @@
-/** Implements the Lynse service interface on top of a cluster. */
+/** Implements the HTTP API's {@link io.lynse.http.backend.Backend} on a cluster. */
 @NullMarked
 package io.lynse.coordinator.database;
 

@@ -1,4 +1,8 @@
-/** Decides which member becomes the primary, and when a promotion is safe. */
+/**
+ * Monitors each shard group and replaces a failed primary. {@link
+ * io.lynse.coordinator.failover.FailoverPolicy} decides which member may be promoted, and {@link
+ * io.lynse.coordinator.failover.GroupMonitor} runs the failover loop.
+ */
 @NullMarked
 package io.lynse.coordinator.failover;
 

@@ -1,6 +1,6 @@
 /**
- * Probes the shard nodes, and derives their health, their identity and the availability of each
- * primary.
+ * Probes the shard nodes, and records their health, identity and replication lag. The failover loop
+ * that acts on the results is in {@link io.lynse.coordinator.failover}.
  */
 @NullMarked
 package io.lynse.coordinator.health;

@@ -135,7 +135,7 @@ public final class OwnerDiscovery {
                 case FormationDecision.Wait(var pending) -> {
                     if (cached != null) {
                         log.atWarn()
-                                .addKeyValue("unheard", survey.describePending(pending))
+                                .addKeyValue("pending", survey.describePending(pending))
                                 .log(
                                         "no metadata owner responded; serving reads and writes from"
                                                 + " the cached metadata");
@@ -149,7 +149,7 @@ public final class OwnerDiscovery {
                                             : "a new cluster cannot be formed, because";
                     if (changed) {
                         log.atWarn()
-                                .addKeyValue("unheard", survey.describePending(pending))
+                                .addKeyValue("pending", survey.describePending(pending))
                                 .log("waiting for all configured nodes to respond");
                     }
                     if (deadline.passed()) {
@@ -288,8 +288,7 @@ public final class OwnerDiscovery {
             Thread.sleep(RETRY_INTERVAL);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new ConfigException(
-                    "stopped while the owners of the cluster's metadata were looked for");
+            throw new ConfigException("interrupted while discovering the metadata owners");
         }
     }
 }

@@ -1,4 +1,7 @@
-/** Follows the cluster metadata and proposes changes to the metadata owners. */
+/**
+ * The coordinator's side of the cluster metadata: discovers the metadata owners, follows and caches
+ * the image, proposes commands, replaces lost owners, and recovers the metadata from the cache.
+ */
 @NullMarked
 package io.lynse.coordinator.metadata;
 

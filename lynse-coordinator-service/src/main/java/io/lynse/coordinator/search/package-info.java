@@ -1,4 +1,7 @@
-/** Sends searches and reads to all shard groups and merges their results. */
+/**
+ * Sends searches and reads to all shard groups and combines their results. The merge rules are in
+ * {@link io.lynse.coordinator.merge}.
+ */
 @NullMarked
 package io.lynse.coordinator.search;
 

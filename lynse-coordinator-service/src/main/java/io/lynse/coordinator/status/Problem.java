@@ -1,7 +1,7 @@
 package io.lynse.coordinator.status;
 
 /**
- * Something that is wrong with the cluster.
+ * A fault or degradation that the coordinator reports.
  *
  * @param code the stable identifier that programs and tests compare
  * @param message the explanation for an operator; its wording may change between releases

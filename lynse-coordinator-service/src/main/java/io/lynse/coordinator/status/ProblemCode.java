@@ -3,7 +3,7 @@ package io.lynse.coordinator.status;
 import java.util.Locale;
 
 /**
- * The kinds of {@link Problem}. The names are part of the public API and are listed in
+ * The kinds of {@link Problem}. The lower-case names are part of the public API and are listed in
  * docs/operations/troubleshooting.md.
  */
 public enum ProblemCode {

@@ -85,7 +85,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Tests two coordinators with the real HTTP API, shared in-memory metadata and one shard node that
- * is down. The fake {@code Databases} supports only creating and listing databases.
+ * is down. The fake backend supports only creating and listing databases.
  */
 class CoordinatorsIT {
 

@@ -467,7 +467,7 @@ class GroupFailuresIT extends TwoGroupTestBase {
         var bad = new CollectionName("db", "bad");
         cluster.b.rejectCreationOf(bad);
         assertRejected(
-                "told to refuse",
+                "configured to reject",
                 () ->
                         cluster.backend
                                 .catalog()

@@ -408,7 +408,7 @@ class LeaseControllerTest {
         return new LeaseImage.Holder(id, incarnation);
     }
 
-    /** Until there is nothing left to do, one after the other. */
+    /** Polls each controller, in order, until it has no work left. */
     private static void pollUntilIdle(LeaseController... controllers) {
         for (LeaseController controller : controllers) {
             int polls = 0;

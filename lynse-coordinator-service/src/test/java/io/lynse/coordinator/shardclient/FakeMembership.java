@@ -67,7 +67,7 @@ final class FakeMembership {
      * statistics.
      */
     ProbeReply.Builder handleProbe(ProbeRequest request) {
-        String trouble = applyAssignment(request);
+        String problem = applyAssignment(request);
         return ProbeReply.newBuilder()
                 .setNodeId(nodeId)
                 .setVersion("fake")
@@ -76,12 +76,12 @@ final class FakeMembership {
                 .setSeenEpoch(seenEpoch)
                 .setLedEpoch(ledEpoch)
                 .setCanLead(
-                        trouble.isEmpty()
+                        problem.isEmpty()
                                 && primary
                                 && leadingEpoch == seenEpoch
                                 && leadingEpoch > 0)
                 .setRole(clusterId.isEmpty() ? "standalone" : primary ? "primary" : "replica")
-                .setTrouble(trouble);
+                .setTrouble(problem);
     }
 
     private String applyAssignment(ProbeRequest request) {

@@ -199,7 +199,7 @@ final class FakeStore {
         }
         var name = new CollectionName(create.getDatabase(), create.getCollection());
         if (rejectedCollections.contains(name)) {
-            throw new LynseException(LynseError.invalid("dim", "told to refuse " + name));
+            throw new LynseException(LynseError.invalid("dim", "configured to reject " + name));
         }
         if (collections.containsKey(create.getCollectionId())) {
             throw new LynseException(

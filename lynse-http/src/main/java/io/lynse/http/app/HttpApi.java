@@ -31,16 +31,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The whole public HTTP API. A service imports it into an auto-configured application that {@link
- * ServeOptions#application} made, and gives two beans: its {@link Backend} and its {@link
- * ServiceInfo}. A request passes the filters in this order: id and timer, key, body limits.
+ * The Spring configuration of the public HTTP API. A service imports it into an application created
+ * by {@link ServeOptions#application}, and provides two beans: a {@link Backend} and a {@link
+ * ServiceInfo}.
+ *
+ * <p>A request passes the filters in this order: request id and timer, API key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, TlsSettings.class})
 @Import({Routes.class, ServiceController.class})
 public class HttpApi {
 
-    /** The order from which a service's own filters run, after those of the API. */
+    /** The lowest order for a service's own filters, which run after the filters of the API. */
     public static final int FILTERS_END = Ordered.HIGHEST_PRECEDENCE + 100;
 
     private static final int CONNECTIONS_MAX = 8192; // Tomcat's default
@@ -65,7 +67,8 @@ public class HttpApi {
                     // A rejected body is drained up to this size, so that the client can read the
                     // error response.
                     Map.entry("server.tomcat.max-swallow-size", "64MB"),
-                    // The API contract requires an empty body for 404, never an error page.
+                    // As in LynseDB, an unknown path gets a 404 with an empty body, not an error
+                    // page.
                     Map.entry("spring.web.resources.add-mappings", "false"),
                     Map.entry(
                             "logging.level.org.springframework.web.servlet.PageNotFound", "error"),

@@ -89,8 +89,8 @@ final class ServiceMeters implements MeterBinder {
     /**
      * Returns the resident set size, or NaN if the system does not report it.
      *
-     * @param status a Linux process status file; it counts in KiB, whereas {@code statm} counts in
-     *     pages of unknown size
+     * @param status a Linux process status file; its unit is KiB, whereas {@code statm} uses pages
+     *     of unknown size
      */
     static double residentBytes(Path status) {
         try {

@@ -30,8 +30,8 @@ public interface MaintenanceOperations {
     long compact(CollectionName name, Deadline deadline);
 
     /**
-     * The kind of durability call. Every acknowledged write is already durable, so these calls only
-     * move rows into segments.
+     * The kind of durability call. Every acknowledged write is already durable, so only {@link
+     * #CHECKPOINT} does any work. The others only verify that the collection exists.
      */
     enum Durability {
         COMMIT,

@@ -16,7 +16,7 @@ public interface SearchOperations {
     /**
      * Runs one search.
      *
-     * @param memory accounts for the result
+     * @param memory the request memory to which the result is charged
      */
     SearchResult search(
             CollectionName name,
@@ -26,10 +26,10 @@ public interface SearchOperations {
             Deadline deadline);
 
     /**
-     * Runs a batch of queries on the node.
+     * Runs a batch of queries that share their options.
      *
      * @param queries float32 vectors, one per query
-     * @param memory charged for the response
+     * @param memory the request memory to which the results are charged
      */
     BatchSearchResult batchSearch(
             CollectionName name,

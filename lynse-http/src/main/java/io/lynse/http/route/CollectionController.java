@@ -96,7 +96,7 @@ final class CollectionController {
                 .with("exists", exists(database, collection));
     }
 
-    /** Returns whether the collection exists. An invalid name gives false instead of an error. */
+    /** Returns whether the collection exists. An invalid name returns false instead of an error. */
     private boolean exists(String database, String collection) {
         try {
             return catalog.collectionExists(
@@ -176,7 +176,7 @@ final class CollectionController {
                                         .rows(),
                                 info.dimension()));
             } catch (LynseException failed) {
-                // A collection with failed files must not prevent the others from being listed.
+                // A collection with corrupt files must not prevent the others from being listed.
                 if (!(failed.error() instanceof LynseError.Unavailable(String reason, _))) {
                     throw failed;
                 }
@@ -198,7 +198,7 @@ final class CollectionController {
     }
 
     @PostMapping({"/update_collection_description", "/update_description"})
-    Envelope describe(JsonObject body, Deadline deadline) {
+    Envelope updateDescription(JsonObject body, Deadline deadline) {
         CollectionName name = body.collection();
         String description = body.text("description");
         catalog.updateDescription(name, description, deadline);

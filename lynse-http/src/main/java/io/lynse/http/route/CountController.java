@@ -78,7 +78,7 @@ final class CountController {
                 .with("max_id", reads.stats(name, false, readContext, deadline).maxId());
     }
 
-    /** Checks whether a row exists. An invalid id gives false instead of an error. */
+    /** Checks whether a row exists. An invalid id returns false instead of an error. */
     @PostMapping("/is_id_exists")
     Envelope hasId(JsonObject body, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();

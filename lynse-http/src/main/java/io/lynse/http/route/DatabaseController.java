@@ -44,7 +44,7 @@ final class DatabaseController {
         return Envelope.ofDatabase(body.text("database_name")); // echo the untrimmed name
     }
 
-    /** Checks whether a database exists. An invalid name gives false instead of an error. */
+    /** Checks whether a database exists. An invalid name returns false instead of an error. */
     @PostMapping("/database_exists")
     Envelope exists(JsonObject body) {
         String name = body.text("database_name");

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * The commit, flush, checkpoint and close routes. Every acknowledged write is already durable, so
- * these only move buffered rows into segments.
+ * only the checkpoint route does any work.
  */
 @Controller
 final class DurabilityController {

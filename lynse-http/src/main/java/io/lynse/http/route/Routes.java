@@ -20,7 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Registers all endpoints, and gives each of them the part of the {@link Backend} that it uses. */
+/**
+ * Registers all routes, and passes each controller the part of the {@link Backend} that it uses.
+ */
 @Configuration(proxyBeanMethods = false)
 @Import(UnsupportedRoutesController.class)
 public class Routes {
@@ -62,7 +64,7 @@ public class Routes {
     }
 
     @Bean
-    TombstoneController markController(RouteContext routeContext, Backend backend) {
+    TombstoneController tombstoneController(RouteContext routeContext, Backend backend) {
         return new TombstoneController(
                 routeContext,
                 backend.catalog(),

@@ -157,8 +157,8 @@ final class SearchController {
 
     /**
      * Builds the profile with LynseDB's terms: {@code ann_index} for a graph search, and {@code
-     * flat_mmap} for an exact scan of the live rows, which all other modes currently use. The rows
-     * visited by a graph search are not counted.
+     * flat_mmap} for an exact scan of the live rows, which all other modes use. The rows visited by
+     * a graph search are not counted.
      *
      * @param matches the number of rows that match the filter, including deleted rows; null if
      *     there is no filter or they were not counted

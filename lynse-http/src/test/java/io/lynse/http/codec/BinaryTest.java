@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Checks the binary formats byte by byte against the examples of the API contract. */
+/** Checks the binary formats byte by byte against known examples. */
 class BinaryTest {
 
     private static final String VECTORS = "0000803F 00000040 00004040 00008040"; // 1, 2, 3, 4

@@ -53,7 +53,7 @@ import java.util.function.BooleanSupplier;
 public final class CdsTrainingRun {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String GROUP = "rehearsal";
+    private static final String GROUP = "training";
 
     private final ManagedChannel node;
     private final String address;
@@ -66,7 +66,7 @@ public final class CdsTrainingRun {
     }
 
     /**
-     * Runs the training run and exits.
+     * Starts a node, exercises it and exits.
      *
      * @param args as for {@link ShardMain}; the data directory must be new, because the node is
      *     unusable afterwards

@@ -61,33 +61,33 @@ final class NodeMetrics implements MeterBinder {
                 .baseUnit("bytes")
                 .register(registry);
 
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.last.lsn",
                 node -> node.lastLsn().value(),
                 "LSN of the last appended log entry");
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.applied.lsn",
                 node -> node.appliedLsn().value(),
                 "LSN of the last applied log entry");
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.rows",
                 node -> sum(node, CollectionStats::rows),
                 "stored rows, including those with a tombstone");
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.tombstones",
                 node -> sum(node, CollectionStats::tombstones),
                 "deleted rows that are not compacted yet");
 
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.quarantined",
                 node -> node.quarantine() != null ? 1 : 0,
                 "1 while this node's data is corrupt and the node serves no requests");
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.unavailable.collections",
                 node -> node.health().unavailableCollections().size(),
@@ -101,14 +101,14 @@ final class NodeMetrics implements MeterBinder {
                         "lynse.scrub.passes", engine, node -> node.health().scrubStats().passes())
                 .description("completed scrub passes")
                 .register(registry);
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.copy.given.up",
                 node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindDiskMetrics(registry);
         bindLogMetrics(registry);
-        engine(
+        bindEngineGauge(
                 registry,
                 "lynse.log.stalled",
                 node -> node.health().isStalled() ? 1 : 0,
@@ -217,7 +217,7 @@ final class NodeMetrics implements MeterBinder {
         return node -> node.quarantine() != null ? Double.NaN : value.applyAsDouble(node);
     }
 
-    private void engine(
+    private void bindEngineGauge(
             MeterRegistry registry,
             String name,
             ToDoubleFunction<Engine> value,

@@ -83,7 +83,7 @@ public final class ShardMain implements Callable<Integer> {
                                 options.internalRpc(),
                                 "spring.lifecycle.timeout-per-shutdown-phase",
                                 "10s"));
-        // Otherwise the environment decides.
+        // Without the flag, the property stays unset so that the environment can set it.
         if (adoptCopy) properties.put("lynse.adopt-copy", true);
         return properties;
     }

@@ -148,7 +148,7 @@ public class ShardNode {
     }
 
     @Bean
-    GrpcSnapshotSources files(Engine engine, Credentials credentials) {
+    GrpcSnapshotSources snapshotSources(Engine engine, Credentials credentials) {
         return new GrpcSnapshotSources(engine.nodeId(), credentials.channels());
     }
 
@@ -163,7 +163,7 @@ public class ShardNode {
     }
 
     @Bean
-    GrpcGroupMetadata metadataOfTheGroup(Credentials credentials) {
+    GrpcGroupMetadata groupMetadata(Credentials credentials) {
         return new GrpcGroupMetadata(credentials.channels());
     }
 
@@ -173,7 +173,7 @@ public class ShardNode {
             Engine engine,
             NodeMembership membership,
             CatchUp catchUp,
-            GrpcSnapshotSources files,
+            GrpcSnapshotSources snapshotSources,
             HybridClock clock,
             GrpcPeers peers,
             GrpcGroupMetadata metadata,
@@ -181,7 +181,7 @@ public class ShardNode {
         return MemberDriver.start(
                 engine.storage(),
                 membership,
-                new ReplicaRebuild(engine.storage(), catchUp, files, clock),
+                new ReplicaRebuild(engine.storage(), catchUp, snapshotSources, clock),
                 peers,
                 metadata,
                 settings.replication(),
@@ -230,7 +230,7 @@ public class ShardNode {
 
     /** Serves gRPC calls over HTTP for coordinators that cannot reach the gRPC port. */
     @Bean
-    ServletRegistrationBean<GrpcWebBridge> httpCalls(GrpcLifecycle grpc) {
+    ServletRegistrationBean<GrpcWebBridge> grpcWebBridge(GrpcLifecycle grpc) {
         return new ServletRegistrationBean<>(new GrpcWebBridge(grpc::server), GrpcWeb.PATH + "/*");
     }
 
@@ -245,7 +245,7 @@ public class ShardNode {
      * has failed is not ready either, until {@link FatalErrorShutdown} stops it.
      */
     @Bean
-    ServiceInfo face(
+    ServiceInfo serviceInfo(
             ShardSettings settings,
             GrpcLifecycle grpc,
             Engine engine,

@@ -31,8 +31,8 @@ import java.time.Duration;
  *     first request
  * @param logFollowerBytes how far a follower may lag and still have the log retained, see {@link
  *     RetentionLimits}; null for the engine's default
- * @param logPinAge how long a checkpoint stays pinned for a copy that is never reported as
- *     complete; null for the engine's default
+ * @param logPinAge how long a checkpoint stays pinned if its snapshot transfer or backup is never
+ *     reported as complete; null for the engine's default
  * @param catchUpMbPerSec the total rate in MB/s at which this node sends snapshots to other
  *     members; null for the default of {@link CatchUpSettings}
  * @param scrubMbPerSec the rate of the background scrub in MB/s; 0 to scrub only when the checksums

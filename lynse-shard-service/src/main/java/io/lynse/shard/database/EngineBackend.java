@@ -16,10 +16,10 @@ public final class EngineBackend {
     private EngineBackend() {}
 
     /**
-     * Creates the databases over an engine.
+     * Creates the backend for an engine.
      *
-     * @param clock supplies the order stamps of new rows; this constructor advances it past every
-     *     stored stamp
+     * @param clock supplies the order stamps of new rows; this method advances it past every stored
+     *     stamp
      */
     public static Backend create(
             Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {

@@ -23,7 +23,7 @@ import io.lynse.wire.v1.UpdateCollection;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the engine's catalog, and changes it by log entries. */
+/** Reads the engine's catalog, and changes it by appending log entries. */
 final class EngineCatalog implements CatalogOperations {
 
     private static final String DROPPED_NOT_RECREATED =
@@ -176,7 +176,9 @@ final class EngineCatalog implements CatalogOperations {
         entries.apply(EntryType.UPDATE_COLLECTION, update.build(), deadline);
     }
 
-    /** A node must omit this key, because clients use it to detect a cluster. */
+    /**
+     * A shard node omits {@code integer_id_routing}, because clients use it to detect a cluster.
+     */
     @Override
     public IntegerRouting integerRouting(CollectionName name, Deadline deadline) {
         return IntegerRouting.ABSENT;

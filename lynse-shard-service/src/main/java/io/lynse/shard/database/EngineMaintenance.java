@@ -84,7 +84,8 @@ final class EngineMaintenance implements MaintenanceOperations {
                                                                 + "is not built yet ("
                                                                 + engine.indexState(collection)
                                                                         .text()
-                                                                + "); the build goes on")));
+                                                                + "); the build continues in the"
+                                                                + " background")));
         IndexState.Problem problem = state.problem();
         if (state.phase() == IndexState.Phase.FAILED && problem != null) {
             throw new LynseException(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Submits one request of a coordinator to the replication protocol of this node's shard group. */
+/** Submits one coordinator write to the replication protocol of this node's shard group. */
 public final class ReplicatedWriter extends EntryWriter {
 
     /**

@@ -68,7 +68,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The {@code Shard} service over one engine. Its methods run on virtual threads and may block. */
+/**
+ * Implements the {@code Shard} gRPC service for one engine. Its methods run on virtual threads and
+ * may block.
+ */
 final class ShardService extends ShardGrpc.ShardImplBase {
 
     private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
@@ -449,8 +452,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         } catch (LynseException failed) {
             return switch (failed.error()) {
                 case LynseError.NotFound _ -> Optional.empty();
-                // The collection's files failed, but it still exists in the catalog, which is what
-                // the caller asks for.
+                // A collection with corrupt files is still in the catalog, so it must be listed.
                 case LynseError.Unavailable(String reason, _) ->
                         Optional.of(Wire.state(info).toBuilder().setIndexState(reason).build());
                 default -> throw failed;

@@ -28,10 +28,11 @@ final class WriteCall implements StreamObserver<WriteChunk> {
     /** Processes a completely received entry. */
     interface Appender {
         /**
-         * Returns when the entry is applied.
+         * Appends the entry and returns when it is applied.
          *
-         * @param memory in which the entry lies; to be retained if it is needed longer than that
-         * @throws LynseException as the caller is to see it
+         * @param memory holds the entry; it must be retained if the entry is needed after this
+         *     method returns
+         * @throws LynseException the error to return to the caller
          */
         WriteReply append(Conditions conditions, EncodedEntry entry, RequestMemory memory);
 

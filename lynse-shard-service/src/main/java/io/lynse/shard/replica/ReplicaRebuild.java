@@ -34,7 +34,7 @@ public final class ReplicaRebuild implements AutoCloseable {
     private final HybridClock clock;
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
-                    Thread.ofPlatform().daemon().name("lynse-refill").factory());
+                    Thread.ofPlatform().daemon().name("lynse-rebuild").factory());
     private @Nullable NeededSnapshot fetching;
     private boolean mayHaveStagedFiles = true; // a previous process may have left staged files
 

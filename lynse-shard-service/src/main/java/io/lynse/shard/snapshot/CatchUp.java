@@ -40,7 +40,7 @@ public final class CatchUp implements AutoCloseable {
         private final SnapshotFetch fetch;
         private final Thread thread;
         private final Thread renewer =
-                Thread.ofVirtual().name("catch-up-keep").unstarted(this::renewLease);
+                Thread.ofVirtual().name("snapshot-lease-renewer").unstarted(this::renewLease);
         private volatile boolean fetched;
 
         Transfer(
@@ -145,10 +145,10 @@ public final class CatchUp implements AutoCloseable {
     }
 
     /**
-     * Replaces this node's copy by what was fetched, see {@link LocalReplica#install}. Waits for
-     * that.
+     * Replaces this node's data with the fetched snapshot, and blocks until that is done. See
+     * {@link LocalReplica#install}.
      *
-     * @throws IllegalStateException if nothing was fetched for that stream
+     * @throws IllegalStateException if no snapshot was fetched for that stream
      */
     public synchronized void install(long stream) {
         Transfer current = running;

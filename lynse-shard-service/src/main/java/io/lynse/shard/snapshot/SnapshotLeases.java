@@ -57,7 +57,9 @@ public final class SnapshotLeases implements AutoCloseable {
     }
 
     /**
-     * @param createSnapshot takes a checkpoint for a node, see {@link
+     * Creates the registry and starts its expiry thread.
+     *
+     * @param createSnapshot creates a snapshot for a receiver, see {@link
      *     io.lynse.storage.LocalReplica#leaseSnapshot}
      * @param clock a monotonic clock
      */
@@ -68,14 +70,14 @@ public final class SnapshotLeases implements AutoCloseable {
         this.createSnapshot = createSnapshot;
         this.settings = settings;
         this.clock = clock;
-        Thread.ofVirtual().name("given-files").start(this::runExpiry);
+        Thread.ofVirtual().name("snapshot-lease-expiry").start(this::runExpiry);
     }
 
     /**
-     * What is held for a taker; if there is nothing, or it wants another, a checkpoint is taken.
-     * Waits.
+     * Returns the receiver's lease. If the receiver has no valid lease or requests a new one, this
+     * method blocks while it creates a snapshot.
      *
-     * @throws LynseException Overloaded: too many are held for others; as {@link
+     * @throws LynseException Overloaded if there are too many leases; otherwise as {@link
      *     io.lynse.storage.LocalReplica#leaseSnapshot}
      */
     public Lease acquire(NodeId receiver, boolean forceNew) {
@@ -101,7 +103,7 @@ public final class SnapshotLeases implements AutoCloseable {
             var created = new Lease(receiver, createSnapshot.apply(receiver));
             leases.put(created.id, touch(created));
             log.atInfo()
-                    .addKeyValue("taker", receiver)
+                    .addKeyValue("receiver", receiver)
                     .addKeyValue("lsn", created.checkpoint.lsn())
                     .addKeyValue("bytes", created.checkpoint.manifest().bytes())
                     .log("snapshot lease granted");
@@ -152,7 +154,7 @@ public final class SnapshotLeases implements AutoCloseable {
         if (leases.remove(lease.id) == null) return;
         lease.checkpoint.close();
         log.atInfo()
-                .addKeyValue("taker", lease.receiver)
+                .addKeyValue("receiver", lease.receiver)
                 .addKeyValue("lsn", lease.checkpoint.lsn())
                 .log("snapshot lease released");
     }

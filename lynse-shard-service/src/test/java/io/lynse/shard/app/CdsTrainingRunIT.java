@@ -24,7 +24,7 @@ class CdsTrainingRunIT {
             assertThat(node.context.getBean(MetadataOwner.class).describe().getRole())
                     .isEqualTo("leader");
             assertThat(node.context.getBean(Engine.class).catalog().databases())
-                    .containsExactly("rehearsal");
+                    .containsExactly("training");
             assertThatThrownBy(() -> CdsTrainingRun.exercise(node.context))
                     .as("must not run on existing data")
                     .hasMessageContaining("not a new directory");

@@ -45,7 +45,7 @@ class CatchUpIT {
     @BeforeEach
     void open() {
         source = new FilledEngine(temporary.resolve("source"));
-        receiver = Engine.open(EngineSettings.of(temporary.resolve("taker")));
+        receiver = Engine.open(EngineSettings.of(temporary.resolve("receiver")));
         leases =
                 new SnapshotLeases(
                         source.engine.storage()::leaseSnapshot,
@@ -285,7 +285,7 @@ class CatchUpIT {
     void discardDeletesStagedData() throws Exception {
         fetchSnapshot(new FaultySource((_, _, _) -> {}));
         catchUp.discard();
-        assertThat(temporary.resolve("taker/incoming")).doesNotExist();
+        assertThat(temporary.resolve("receiver/incoming")).doesNotExist();
         assertThatThrownBy(() -> catchUp.install(3)).isInstanceOf(IllegalStateException.class);
     }
 }
