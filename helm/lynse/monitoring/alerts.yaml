@@ -92,7 +92,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster metadata cannot be updated"
-          description: "The metadata owners have no quorum. Reads and writes continue, but failover is unavailable. Restart the owners. If they are permanently lost, see docs/internals/metadata.md."
+          description: "The metadata owners have no quorum. Reads and writes continue, but failover is unavailable. Restart the owners. If they are permanently lost, see docs/operations/metadata.md."
   - name: lynse-data
     rules:
       - alert: LynseReplicaStale

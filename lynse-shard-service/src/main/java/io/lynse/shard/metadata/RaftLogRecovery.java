@@ -96,7 +96,7 @@ final class RaftLogRecovery {
                             + " (entry "
                             + nextIndex
                             + "). To repair it, see \"A torn or corrupt Raft log\" in"
-                            + " docs/internals/metadata.md");
+                            + " docs/operations/metadata.md");
         }
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(segment.validBytes()); // Ratis deletes a segment that has no entries.
