@@ -1,6 +1,6 @@
 package io.lynse.cli;
 
-import io.lynse.cli.client.HttpFailure;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DatasetException;
 import io.lynse.cli.demo.DemoCommand;
@@ -73,7 +73,8 @@ public final class LynseMain implements Runnable {
         switch (failure) {
             case CommandFailedException error ->
                     command.getErr().println("lynse: " + error.getMessage());
-            case HttpFailure error -> command.getErr().println("lynse: " + error.getMessage());
+            case HttpStatusException error ->
+                    command.getErr().println("lynse: " + error.getMessage());
             case LynseUnreachable error -> command.getErr().println("lynse: " + error.getMessage());
             case DatasetException error -> command.getErr().println("lynse: " + error.getMessage());
             default -> throw failure;

@@ -199,7 +199,7 @@ final class CollectionReader {
                             counts.tombstones(),
                             counts.largestIntId(),
                             counts.rowsEver(),
-                            counts.holdsTextIds(),
+                            counts.everHadStringIds(),
                             withFieldNames
                                     ? runOnPool(view, () -> new RowReader(view).fieldNames())
                                     : List.of(),

@@ -20,7 +20,7 @@ import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
-import io.lynse.testkit.disk.WatchedFileSystem;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.WriteRows;
 
@@ -59,7 +59,7 @@ class DiskFullRecoveryIT {
     @BeforeEach
     void open() {
         Path directory =
-                WatchedFileSystem.path(
+                InterceptingFileSystem.path(
                         temporary.resolve("node"),
                         change -> {
                             boolean needsSpace =

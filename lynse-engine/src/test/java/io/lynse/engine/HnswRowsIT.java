@@ -19,7 +19,7 @@ import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.index.Metric;
-import io.lynse.testkit.disk.WatchedFileSystem;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,7 +178,7 @@ class HnswRowsIT {
     void writesDuringABuildAreFoundAtOnceAndAfterIt() {
         var rows = new TreeMap<Long, float[]>();
         // With real fsyncs, a busy disk could let the build finish too early.
-        Path instantFsync = WatchedFileSystem.path(directory, _ -> true);
+        Path instantFsync = InterceptingFileSystem.path(directory, _ -> true);
         try (var engine = new TestEngine(EngineSettings.of(instantFsync).withFlushRows(200))) {
             CollectionId id = engine.create("c", DIMENSION, ElementType.FLOAT32);
             put(engine, id, rows, WriteKind.ADD, LongStream.range(0, ROWS).toArray());

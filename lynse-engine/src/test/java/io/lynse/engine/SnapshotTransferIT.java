@@ -140,7 +140,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
         SnapshotTransfers.replace(sourceNode.engine(), receiver);
         var marker =
                 new RebuildMarker(
-                        DataIntegrity.DAMAGED, "rows differ from those of two others,\nat LSN 7");
+                        DataIntegrity.CORRUPT, "rows differ from those of two others,\nat LSN 7");
         receiver.storage().markForRebuild(marker);
         Engine reopened = reopenReceiver();
         assertThat(reopened.storage().rebuildMarker()).isEqualTo(marker);
@@ -163,7 +163,7 @@ class SnapshotTransferIT extends SnapshotTransferFixture {
         CollectionId id = other.create("some");
         other.engine()
                 .storage()
-                .markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
+                .markForRebuild(new RebuildMarker(DataIntegrity.CORRUPT, "for a test"));
         for (int round = 0; round < 20; round++) other.upsert(id, Ids.range(0, 200), rows(200));
         other.engine().checkpoint();
         assertThat(other.engine().log().firstLsn()).isEqualTo(new Lsn(1));

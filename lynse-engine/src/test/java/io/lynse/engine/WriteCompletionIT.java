@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.model.CollectionId;
 import io.lynse.storage.entry.ApplyResult;
-import io.lynse.testkit.disk.WatchedFileSystem;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.UpdateCollection;
 
@@ -31,7 +31,7 @@ class WriteCompletionIT {
     @Test
     void everyWriteCompletesWithInstantFsync() throws InterruptedException {
         // Skips the real fsync, so that the log is as fast as possible.
-        Path instantFsync = WatchedFileSystem.path(temporary, _ -> true);
+        Path instantFsync = InterceptingFileSystem.path(temporary, _ -> true);
         try (var engine = new TestEngine(instantFsync)) {
             CollectionId id = engine.create("c");
             var message =

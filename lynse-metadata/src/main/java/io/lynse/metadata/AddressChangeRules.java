@@ -80,7 +80,7 @@ final class AddressChangeRules {
                         moved,
                         PromotionRules.nextEpoch(group, seen),
                         group.replicas(),
-                        group.floor()));
+                        group.floorLsn()));
     }
 
     private static Decision conflict(String reason) {

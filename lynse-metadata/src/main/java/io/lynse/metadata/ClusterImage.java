@@ -109,7 +109,7 @@ public record ClusterImage(
                                                                         replica.member(),
                                                                         ReplicaState.STALE))
                                                 .toList(),
-                                        group.floor())));
+                                        group.floorLsn())));
         // If no coordinator ever took the lease, the recovered cluster needs none either.
         var vacantLease =
                 lease.epoch().equals(LeaseEpoch.NONE)
@@ -232,14 +232,14 @@ public record ClusterImage(
                             MemberImage primary,
                             var epoch,
                             var others,
-                            var floor) ->
-                    with(group, old -> old.promoted(primary, epoch, others, floor));
+                            var floorLsn) ->
+                    with(group, old -> old.promoted(primary, epoch, others, floorLsn));
             case MetadataRecord.ReplicaMarked(
                             ShardGroupId group,
                             MemberImage member,
                             var state,
-                            var floor) ->
-                    with(group, old -> old.marked(member, state, floor));
+                            var floorLsn) ->
+                    with(group, old -> old.marked(member, state, floorLsn));
             case MetadataRecord.LeaseChanged(LeaseImage next) -> with(next, coordinators);
             case MetadataRecord.CoordinatorAnnounced(CoordinatorImage announced) -> {
                 var extended = new LinkedHashMap<>(coordinators);

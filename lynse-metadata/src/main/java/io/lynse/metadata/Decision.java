@@ -402,7 +402,8 @@ public sealed interface Decision {
                     new LynseError.Conflict(member + " is not a replica of shard group " + id));
         }
         return accepted(
-                new MetadataRecord.ReplicaMarked(id, member, state, group.floorAfter(committed)));
+                new MetadataRecord.ReplicaMarked(
+                        id, member, state, group.floorLsnAfter(committed)));
     }
 
     private static Decision acquire(

@@ -61,14 +61,14 @@ public sealed interface MetadataRecord {
      * A member was promoted.
      *
      * @param others the other members with their new states, including the old primary
-     * @param floor the group's new {@link ShardGroupImage#floor}
+     * @param floorLsn the group's new {@link ShardGroupImage#floorLsn}
      */
     record PrimaryPromoted(
             ShardGroupId group,
             MemberImage primary,
             Epoch epoch,
             List<ReplicaImage> others,
-            Lsn floor)
+            Lsn floorLsn)
             implements MetadataRecord {
         public PrimaryPromoted {
             others = List.copyOf(others);
@@ -79,9 +79,9 @@ public sealed interface MetadataRecord {
      * A replica's state was set. This increments the group's version even if the state is
      * unchanged.
      *
-     * @param floor the group's new {@link ShardGroupImage#floor}
+     * @param floorLsn the group's new {@link ShardGroupImage#floorLsn}
      */
-    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state, Lsn floor)
+    record ReplicaMarked(ShardGroupId group, MemberImage member, ReplicaState state, Lsn floorLsn)
             implements MetadataRecord {}
 
     record LeaseChanged(LeaseImage lease) implements MetadataRecord {}

@@ -60,14 +60,14 @@ final class PromotionRules {
                                     + id));
         }
         // A forced promotion may discard committed entries, so the old floor no longer holds.
-        Lsn floor = kind == Kind.FORCED ? Lsn.NONE : group.floorAfter(committed);
+        Lsn floorLsn = kind == Kind.FORCED ? Lsn.NONE : group.floorLsnAfter(committed);
         return Decision.accepted(
                 new MetadataRecord.PrimaryPromoted(
                         id,
                         candidate,
                         nextEpoch(group, seen),
                         others(group, candidate, kind),
-                        floor));
+                        floorLsn));
     }
 
     /**

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param epoch the primary epoch, which every promotion increases
  * @param version incremented by every accepted change of the group, even one without effect. A
  *     primary resolves a proposal with an unknown outcome by reading a higher version.
- * @param floor an LSN that was committed at the last failover or when a replica was last marked
+ * @param floorLsn an LSN that was committed at the last failover or when a replica was last marked
  *     stale. If an in-sync member's log ends before this LSN, the member was restored from an old
  *     disk. Only a forced promotion lowers the floor.
  */
@@ -24,7 +24,7 @@ public record ShardGroupImage(
         Epoch epoch,
         long version,
         List<ReplicaImage> replicas,
-        Lsn floor) {
+        Lsn floorLsn) {
 
     public ShardGroupImage {
         replicas = List.copyOf(replicas);
@@ -68,8 +68,8 @@ public record ShardGroupImage(
     }
 
     /** Returns the floor after learning that {@code committed} is committed. */
-    Lsn floorAfter(Lsn committed) {
-        return committed.compareTo(floor) > 0 ? committed : floor;
+    Lsn floorLsnAfter(Lsn committed) {
+        return committed.compareTo(floorLsn) > 0 ? committed : floorLsn;
     }
 
     /** Returns this group with a new primary. */
@@ -80,7 +80,7 @@ public record ShardGroupImage(
 
     /** Returns this group with the given replicas. */
     ShardGroupImage withReplicas(List<ReplicaImage> others) {
-        return new ShardGroupImage(id, primary, epoch, version + 1, others, floor);
+        return new ShardGroupImage(id, primary, epoch, version + 1, others, floorLsn);
     }
 
     /** Returns this group with the member in the given state, if the member is a replica. */
@@ -118,7 +118,7 @@ public record ShardGroupImage(
                                                 ? replica.boundTo(observed)
                                                 : replica)
                         .toList(),
-                floor);
+                floorLsn);
     }
 
     /** Returns whether the node is a member, at any address. */

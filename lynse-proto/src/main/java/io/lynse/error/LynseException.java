@@ -24,8 +24,8 @@ public final class LynseException extends RuntimeException {
     }
 
     /**
-     * Adapts this failure for a request whose earlier step has already taken effect. An error that
-     * implies that nothing was changed becomes OutcomeUnknown.
+     * Adapts this failure for a request whose earlier step has already taken effect. A retryable
+     * error or a timeout becomes OutcomeUnknown. Other errors are returned unchanged.
      *
      * @param completedStep a description of the completed step, as a sentence without a full stop
      */
@@ -40,7 +40,18 @@ public final class LynseException extends RuntimeException {
                     new LynseException(
                             new LynseError.OutcomeUnknown(completedStep + ": " + error.message()),
                             this);
-            default -> this;
+            case LynseError.InvalidArgument _,
+                    LynseError.NotFound _,
+                    LynseError.AlreadyExists _,
+                    LynseError.Unauthorized _,
+                    LynseError.Unsupported _,
+                    LynseError.Conflict _,
+                    LynseError.KeyReused _,
+                    LynseError.EmptyCollection _,
+                    LynseError.PayloadTooLarge _,
+                    LynseError.PartialWrite _,
+                    LynseError.Internal _ ->
+                    this;
         };
     }
 }

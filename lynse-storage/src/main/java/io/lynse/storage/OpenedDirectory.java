@@ -96,9 +96,11 @@ record OpenedDirectory(
         String reason =
                 "this node's data is corrupt and has been quarantined: "
                         + corruption.getMessage()
-                        + "; its files were left unchanged; restore "
+                        + "; its files were left unchanged. In a shard group, keep the node"
+                        + " running: it is rebuilt from an intact member, if there is one. On a"
+                        + " standalone node, restore "
                         + directory.path()
-                        + " from a backup, or start with an empty directory to rebuild the node";
+                        + " from a backup. See docs/operations/corruption.md";
         log.atError()
                 .addKeyValue("directory", directory.path())
                 .addKeyValue("node", directory.nodeId())

@@ -1,6 +1,6 @@
 package io.lynse.cli.adopt;
 
-import io.lynse.cli.client.HttpFailure;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 
@@ -60,14 +60,14 @@ public final class Adoption {
     /**
      * Copies all databases.
      *
-     * @throws HttpFailure if the node or the cluster rejects a request; rows that were already
-     *     copied remain
+     * @throws HttpStatusException if the node or the cluster rejects a request; rows that were
+     *     already copied remain
      */
     public void run() {
         for (String database : node.databases()) {
             Map<String, Object> requestBody = Map.of("database_name", database);
             cluster.callWithRetry(
-                    "/create_database", requestBody, HttpFailure::isRetryableIfIdempotent);
+                    "/create_database", requestBody, HttpStatusException::isRetryableIfIdempotent);
             for (JsonNode collection :
                     node.call("/show_collections", requestBody).path("collections")) {
                 listener.accept(adopt(new Target(database, collection.stringValue())));
@@ -112,7 +112,8 @@ public final class Adoption {
                 body.put(property, config.path(property));
             }
         }
-        cluster.callWithRetry("/required_collection", body, HttpFailure::isRetryableIfIdempotent);
+        cluster.callWithRetry(
+                "/required_collection", body, HttpStatusException::isRetryableIfIdempotent);
     }
 
     private void copy(Target collection, List<JsonNode> ids) {
@@ -130,7 +131,7 @@ public final class Adoption {
                                 "fields",
                                 rows.path(2)));
         // After a 504 the rows may exist, and a retry would be rejected.
-        cluster.callWithRetry("/add", body, HttpFailure::isTemporary);
+        cluster.callWithRetry("/add", body, HttpStatusException::isTemporary);
     }
 
     /** Copies the index mode, unless a non-default mode was already chosen in the cluster. */
@@ -142,7 +143,7 @@ public final class Adoption {
             cluster.callWithRetry(
                     "/build_index",
                     requestBody(collection, Map.of("index_mode", mode)),
-                    HttpFailure::isRetryableIfIdempotent);
+                    HttpStatusException::isRetryableIfIdempotent);
         }
     }
 

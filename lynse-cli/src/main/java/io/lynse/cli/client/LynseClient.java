@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
  * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent
  * call uses its own keep-alive connection.
  *
- * <p>Calls throw {@link HttpFailure} if the status is not 200, and {@link LynseUnreachable} if no
- * response arrives.
+ * <p>Calls throw {@link HttpStatusException} if the status is not 200, and {@link LynseUnreachable}
+ * if no response arrives.
  */
 public final class LynseClient implements AutoCloseable {
 
@@ -71,7 +71,7 @@ public final class LynseClient implements AutoCloseable {
         try {
             exchange(request("/readyz").GET().build());
             return true;
-        } catch (HttpFailure | LynseUnreachable notReady) {
+        } catch (HttpStatusException | LynseUnreachable notReady) {
             return false;
         }
     }
@@ -87,7 +87,8 @@ public final class LynseClient implements AutoCloseable {
     }
 
     /** Like {@link #call}, but retries matching failures through {@link Retry#run}. */
-    public void callWithRetry(String path, Map<String, ?> body, Predicate<HttpFailure> retryable) {
+    public void callWithRetry(
+            String path, Map<String, ?> body, Predicate<HttpStatusException> retryable) {
         Retry.run(retryable, () -> call(path, body));
     }
 
@@ -109,14 +110,14 @@ public final class LynseClient implements AutoCloseable {
         callWithRetry(
                 "/create_database",
                 Map.of("database_name", database, "drop_if_exists", true),
-                HttpFailure::isRetryableIfIdempotent);
+                HttpStatusException::isRetryableIfIdempotent);
     }
 
     /** Opens a collection, or creates it for vectors of this dimension. */
     public void createCollection(Target target, int dim) {
         Map<String, Object> body = requestBody(target);
         body.put("dim", dim);
-        callWithRetry("/required_collection", body, HttpFailure::isRetryableIfIdempotent);
+        callWithRetry("/required_collection", body, HttpStatusException::isRetryableIfIdempotent);
     }
 
     public long countRows(Target target) {
@@ -252,7 +253,7 @@ public final class LynseClient implements AutoCloseable {
             throw new LynseUnreachable(base, interrupted);
         }
         if (response.statusCode() != 200) {
-            throw new HttpFailure(
+            throw new HttpStatusException(
                     request.uri().getPath(), response.statusCode(), errorText(response.body()));
         }
         return response.body();

@@ -15,16 +15,16 @@ public final class Retry {
      * Runs a call, and repeats it while it fails with a retryable error.
      *
      * @param retryable selects the failures to retry
-     * @throws HttpFailure the first failure that is not retryable, or the last failure when the
-     *     timeout expires
+     * @throws HttpStatusException the first failure that is not retryable, or the last failure when
+     *     the timeout expires
      */
-    public static void run(Predicate<HttpFailure> retryable, Runnable call) {
+    public static void run(Predicate<HttpStatusException> retryable, Runnable call) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 call.run();
                 return;
-            } catch (HttpFailure failure) {
+            } catch (HttpStatusException failure) {
                 if (!retryable.test(failure) || System.nanoTime() > deadline) throw failure;
             }
             backOff();

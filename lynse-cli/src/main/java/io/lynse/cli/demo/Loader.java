@@ -1,6 +1,6 @@
 package io.lynse.cli.demo;
 
-import io.lynse.cli.client.HttpFailure;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Retry;
 import io.lynse.cli.client.Target;
@@ -85,7 +85,7 @@ final class Loader {
     private void send(int dim, RowChunk chunk) {
         ByteBuffer payload = encodeFields(chunk.texts());
         Retry.run(
-                HttpFailure::isTemporary,
+                HttpStatusException::isTemporary,
                 () ->
                         client.addHalfFloats(
                                 target,

@@ -3,7 +3,7 @@ package io.lynse.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lynse.cli.client.HttpFailure;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.client.SearchHit;
@@ -105,7 +105,7 @@ class DemoClientIT {
                         () ->
                                 new Loader(client, TARGET)
                                         .load(DatasetDirectory.open(SAMPLE), rows -> {}))
-                .isInstanceOf(HttpFailure.class)
+                .isInstanceOf(HttpStatusException.class)
                 .hasMessage("/add_binary_ids returned HTTP 400: external id 7 already exists");
     }
 

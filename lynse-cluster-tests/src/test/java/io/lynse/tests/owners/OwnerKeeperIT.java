@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
 import io.lynse.coordinator.metadata.MetadataRecovery;
-import io.lynse.coordinator.metadata.OwnerController;
 import io.lynse.coordinator.metadata.OwnerDiscovery;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.OwnersStatus;
 import io.lynse.coordinator.metadata.RaftMetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
@@ -59,7 +59,7 @@ class OwnerKeeperIT {
     void wipedOwnerRejoinsUnderItsNewId() throws Exception {
         ShardNodes nodes = nodes(3);
         RaftMetadataAuthority metadata = metadata(nodes, nodes.addresses());
-        OwnerController controller =
+        OwnerSupervisor controller =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         await().atMost(TIMEOUT)
                 .until(
@@ -91,7 +91,7 @@ class OwnerKeeperIT {
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
         metadata.propose(new Command.CreateDatabase("db"), Deadline.after(TIMEOUT));
-        OwnerController controller =
+        OwnerSupervisor controller =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         assertThat(uris(changeOwners(controller, all)))
                 .containsExactlyInAnyOrderElementsOf(all.stream().map(NodeAddress::uri).toList());
@@ -133,7 +133,7 @@ class OwnerKeeperIT {
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
         metadata.propose(new Command.CreateDatabase("kept"), Deadline.after(TIMEOUT));
-        OwnerController controller =
+        OwnerSupervisor controller =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         changeOwners(controller, all);
         await().atMost(TIMEOUT).until(() -> !controller.status().isDegraded());
@@ -167,7 +167,7 @@ class OwnerKeeperIT {
     void invalidOwnerListChangesNothing() throws Exception {
         ShardNodes nodes = nodes(3);
         List<NodeAddress> all = nodes.addresses();
-        OwnerController controller =
+        OwnerSupervisor controller =
                 controller(
                         metadata(nodes, all.subList(0, 1)),
                         nodes,
@@ -191,7 +191,7 @@ class OwnerKeeperIT {
                 all.get(2).uri() + " does not respond");
         await().atMost(TIMEOUT).until(() -> controller.status().owners().size() == 1);
         assertThat(uris(controller.status())).containsExactly(all.getFirst().uri());
-        OwnerController standby =
+        OwnerSupervisor standby =
                 controller(metadata(nodes, all.subList(0, 1), "standby"), nodes, Optional::empty);
         assertThatThrownBy(() -> standby.change(all.subList(0, 1), Deadline.after(TIMEOUT)))
                 .isInstanceOf(LynseException.class)
@@ -201,7 +201,7 @@ class OwnerKeeperIT {
     @Test
     void wipedSoleOwnerIsReportedAndNotReplaced() throws Exception {
         ShardNodes nodes = nodes(2);
-        OwnerController controller =
+        OwnerSupervisor controller =
                 controller(
                         metadata(nodes, nodes.addresses().subList(0, 1)),
                         nodes,
@@ -236,7 +236,7 @@ class OwnerKeeperIT {
         ShardNodes nodes = nodes(3);
         List<NodeAddress> all = nodes.addresses();
         RaftMetadataAuthority metadata = metadata(nodes, all.subList(0, 1));
-        OwnerController paused = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
+        OwnerSupervisor paused = controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE));
         var other = new LeaseImage.Holder("other", "1");
         metadata.propose(
                 new Command.AcquireLease(other, LeaseEpoch.NONE, 0), Deadline.after(TIMEOUT));
@@ -247,7 +247,7 @@ class OwnerKeeperIT {
                                 assertThat(rejected.error())
                                         .isInstanceOf(LynseError.Conflict.class));
         assertThat(uris(paused.status())).containsExactly(all.getFirst().uri());
-        OwnerController leader =
+        OwnerSupervisor leader =
                 controller(metadata, nodes, () -> Optional.of(LeaseEpoch.NONE.next()));
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
@@ -258,7 +258,7 @@ class OwnerKeeperIT {
      * Retries if a node stalls briefly. A retry continues from the steps that have already
      * completed.
      */
-    private static OwnersStatus changeOwners(OwnerController controller, List<NodeAddress> owners) {
+    private static OwnersStatus changeOwners(OwnerSupervisor controller, List<NodeAddress> owners) {
         return await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(LynseException.class)
                 .until(
@@ -362,12 +362,12 @@ class OwnerKeeperIT {
                 null);
     }
 
-    private OwnerController controller(
+    private OwnerSupervisor controller(
             RaftMetadataAuthority metadata,
             ShardNodes nodes,
             Supplier<Optional<LeaseEpoch>> leaseEpoch) {
         var controller =
-                new OwnerController(
+                new OwnerSupervisor(
                         metadata::image,
                         nodes.addresses(),
                         List.of(),

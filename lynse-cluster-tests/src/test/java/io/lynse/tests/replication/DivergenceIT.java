@@ -83,7 +83,7 @@ class DivergenceIT {
                         "collection 1 has 2 rows on the primary and the same number of different"
                                 + " rows on the replica");
         assertThat(divergent.engine().storage().rebuildMarker()).isNull();
-        assertThat(report(group, primary).integrity()).isEqualTo(DataIntegrity.WHOLE);
+        assertThat(report(group, primary).integrity()).isEqualTo(DataIntegrity.INTACT);
         assertThat(lastVector(divergent)).isNotEqualTo(lastVector(primary));
 
         divergent.markForRebuild(group.fence());

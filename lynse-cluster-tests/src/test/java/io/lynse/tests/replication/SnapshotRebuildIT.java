@@ -203,7 +203,7 @@ class SnapshotRebuildIT {
         ReplicatedLog before = primary.engine().log();
         FileCorruption.flipBitInLargestFile(primary.directory().resolve("collections"));
         await().atMost(TIMEOUT)
-                .until(() -> primary.probe(group.view()).integrity() == DataIntegrity.DAMAGED);
+                .until(() -> primary.probe(group.view()).integrity() == DataIntegrity.CORRUPT);
         ReplicationIT.awaitAllInSync(group);
         group.promote(replica);
         group.sendAssignment();
@@ -234,7 +234,7 @@ class SnapshotRebuildIT {
         FileCorruption.flipBitInLargestFile(primary.directory().resolve("collections"));
         primary.start();
         MemberReport restarted = primary.probe(null);
-        assertThat(restarted.integrity()).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(restarted.integrity()).isEqualTo(DataIntegrity.CORRUPT);
         assertThat(restarted.problem()).contains("db/c");
         group.promote(primary);
         replica.start();
@@ -253,7 +253,7 @@ class SnapshotRebuildIT {
                                 drop.toByteString().asReadOnlyByteBuffer()))
                 .join();
         ReplicationIT.awaitAllInSync(group);
-        assertThat(primary.probe(null).integrity()).isEqualTo(DataIntegrity.WHOLE);
+        assertThat(primary.probe(null).integrity()).isEqualTo(DataIntegrity.INTACT);
         assertThat(primary.engine().storage().rebuildMarker()).isNull();
     }
 }

@@ -89,8 +89,8 @@ final class CorruptionChecks {
         DataIntegrity integrity =
                 Objects.requireNonNull(reportsByUri.get(candidate.uri())).integrity();
         boolean eligible =
-                integrity == DataIntegrity.WHOLE
-                        || integrity == DataIntegrity.DAMAGED && candidate.equals(group.primary());
+                integrity == DataIntegrity.INTACT
+                        || integrity == DataIntegrity.CORRUPT && candidate.equals(group.primary());
         if (!eligible) {
             throw new Violation(
                     "a corrupt replica is not promoted",
@@ -113,7 +113,7 @@ final class CorruptionChecks {
      */
     void onStart(SimNode node, DataIntegrity integrity) {
         reportedCorrupt.remove(node.address);
-        if (integrity == DataIntegrity.WHOLE) destroyed.remove(node.identity());
+        if (integrity == DataIntegrity.INTACT) destroyed.remove(node.identity());
     }
 
     /**

@@ -104,7 +104,7 @@ final class CorruptionFaults {
                         if (member.isUp() && !member.isIntact()) {
                             member.deliver(
                                     new Event.CorruptionDetected(
-                                            DataIntegrity.DAMAGED, "an operator says so"));
+                                            DataIntegrity.CORRUPT, "an operator says so"));
                         }
                     }
                     world.counts.operatorDecisions++;

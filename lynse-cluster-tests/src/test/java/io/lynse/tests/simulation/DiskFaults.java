@@ -111,7 +111,9 @@ final class DiskFaults {
         boolean hasIntactPeer = node.group.hasIntactPeer(node);
         boolean isPrimary = node.identity().equals(node.group.image().primary());
         boolean belowFloor =
-                isPrimary && current.isIntact() && copy.last() < node.group.image().floor().value();
+                isPrimary
+                        && current.isIntact()
+                        && copy.last() < node.group.image().floorLsn().value();
         if (!hasIntactPeer && !belowFloor) return;
         node.replaceDisk(copy, true);
         simulation.world.counts.copiedDisks++;

@@ -67,7 +67,7 @@ class ScenarioTest {
         assertThat(node(0).leading()).isNull();
         assertThat(node(1).disk.last()).isGreaterThan(old.last());
         forcePromote(node(1));
-        assertThat(group().image().floor().value()).isZero();
+        assertThat(group().image().floorLsn().value()).isZero();
         assertThat(cluster.heal()).containsExactly(group());
     }
 

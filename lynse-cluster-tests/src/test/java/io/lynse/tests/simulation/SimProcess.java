@@ -295,7 +295,7 @@ final class SimProcess {
                     handle(
                             rows.hasDetectableCorruption() || disk.hasDetectableCorruption()
                                     ? new Event.CorruptionDetected(
-                                            DataIntegrity.DAMAGED, "a row is not what was written")
+                                            DataIntegrity.CORRUPT, "a row is not what was written")
                                     : new Event.Verified(lsn));
                 });
     }
@@ -318,7 +318,7 @@ final class SimProcess {
                     () ->
                             handle(
                                     new Event.CorruptionDetected(
-                                            DataIntegrity.DAMAGED,
+                                            DataIntegrity.CORRUPT,
                                             "row " + pending.key + " is not what was written")));
             return;
         }
@@ -355,7 +355,7 @@ final class SimProcess {
         if (source.disk.hasDetectableCorruption() && simulation.bug.verifiesSnapshots()) {
             source.deliver(
                     new Event.CorruptionDetected(
-                            DataIntegrity.DAMAGED, "a file is not what was written"));
+                            DataIntegrity.CORRUPT, "a file is not what was written"));
             return;
         }
         var snapshot = new SimDisk(node.disk.node);

@@ -112,7 +112,7 @@ public final class ForcePromotionService {
                             + candidate
                             + ", but is not that member");
         }
-        if (report.integrity() == DataIntegrity.WHOLE) return report;
+        if (report.integrity() == DataIntegrity.INTACT) return report;
         var integrityByMember = new HashMap<MemberImage, DataIntegrity>();
         for (MemberImage member : group.members()) {
             if (!member.equals(candidate)
@@ -150,7 +150,7 @@ public final class ForcePromotionService {
                                 + report.lastLsn()
                                 + " will be permanently lost, as will writes that other members"
                                 + " acknowledge before they see the new epoch";
-        if (report.integrity() != DataIntegrity.WHOLE) {
+        if (report.integrity() != DataIntegrity.INTACT) {
             details +=
                     ". Its data is corrupt ("
                             + report.problem()

@@ -107,7 +107,7 @@ public final class ReplicaService {
                             + " may be the only member that can take over");
         }
         if (primary instanceof ProbeOutcome.Responded(NodeReport report)
-                && report.integrity() != DataIntegrity.WHOLE) {
+                && report.integrity() != DataIntegrity.INTACT) {
             throw GroupLookup.conflict(
                     group.primary()
                             + " has no intact data to rebuild from, and "

@@ -15,8 +15,6 @@ import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Durability;
 import io.lynse.metadata.MemberImage;
-import io.lynse.metadata.ReplicaImage;
-import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -51,7 +48,7 @@ final class ClusterInfo {
             groups.add(group(group, image.durability(), health));
         }
         document.put("shard_groups", groups);
-        List<Problem> reasons = degradedReasons(image, health);
+        List<Problem> reasons = new ArrayList<>(ClusterProblems.of(image, health));
         reasons.addAll(metadataProblems);
         document.put("degraded", !reasons.isEmpty());
         putProblems(document, reasons);
@@ -66,12 +63,6 @@ final class ClusterInfo {
                 problems.stream().map(problem -> problem.code().toString()).toList());
     }
 
-    private static Optional<ProblemCode> problemCode(@Nullable GroupStatus status) {
-        return status == null
-                ? Optional.of(ProblemCode.NOT_PROBED)
-                : Optional.ofNullable(status.problem()).map(Problem::code);
-    }
-
     private static Map<String, @Nullable Object> group(
             ShardGroupImage group, Durability durability, ClusterHealth health) {
         var out = new TreeMap<String, @Nullable Object>(StateDocument.group(group, durability));
@@ -80,7 +71,9 @@ final class ClusterInfo {
         out.put("reason", status.map(GroupStatus::reason).orElse("not probed yet"));
         out.put(
                 "reason_code",
-                problemCode(status.orElse(null)).map(ProblemCode::toString).orElse(""));
+                ClusterProblems.primaryProblemCode(status.orElse(null))
+                        .map(ProblemCode::toString)
+                        .orElse(""));
         out.put("rows", health.checksumStatus(group).map(ClusterInfo::checksumStatus).orElse(null));
         out.put(
                 "nodes",
@@ -141,180 +134,5 @@ final class ClusterInfo {
                                 "trouble",
                                 rebuild.problem()));
         return out;
-    }
-
-    private static List<Problem> degradedReasons(ClusterImage image, ClusterHealth health) {
-        var reasons = new ArrayList<Problem>();
-        for (ShardGroupImage group : image.groups().values()) {
-            GroupStatus status = health.group(group.id()).orElse(null);
-            if (status == null || !status.hasPrimary()) {
-                reasons.add(
-                        new Problem(
-                                problemCode(status).orElseThrow(),
-                                "shard group "
-                                        + group.id()
-                                        + " has no working primary: "
-                                        + (status == null ? "not probed yet" : status.reason())));
-            }
-            for (MemberImage member : group.members()) {
-                health.node(member.uri())
-                        .filter(node -> !node.isHealthy())
-                        .ifPresent(
-                                node ->
-                                        reasons.add(
-                                                new Problem(
-                                                        ProblemCode.NODE_NOT_HEALTHY,
-                                                        member.uri()
-                                                                + " is "
-                                                                + node.state()
-                                                                + (node.reason().isEmpty()
-                                                                        ? ""
-                                                                        : ": " + node.reason()))));
-                health.node(member.uri())
-                        .map(NodeStatus::fallbackReason)
-                        .filter(detour -> !detour.isEmpty())
-                        .ifPresent(
-                                detour ->
-                                        reasons.add(
-                                                new Problem(
-                                                        ProblemCode.HTTP_FALLBACK,
-                                                        member.uri() + ": " + detour)));
-            }
-            reasons.addAll(connectivityProblems(group, health));
-            if (image.durability().synchronous()) {
-                group.replicas().stream()
-                        .filter(
-                                replica ->
-                                        replica.state() != ReplicaState.ACTIVE
-                                                && !health.hasChecksumMismatch(
-                                                        group, replica.member().uri()))
-                        .forEach(
-                                replica ->
-                                        reasons.add(
-                                                new Problem(
-                                                        ProblemCode.REPLICA_OUT_OF_SYNC,
-                                                        describeOutOfSync(group, replica))));
-            }
-            health.checksumStatus(group)
-                    .filter(checksums -> !checksums.differingMembers().isEmpty())
-                    .ifPresent(
-                            checksums ->
-                                    reasons.add(
-                                            new Problem(
-                                                    ProblemCode.REPLICAS_DIVERGED,
-                                                    "shard group "
-                                                            + group.id()
-                                                            + ": rows differ between the primary"
-                                                            + " and "
-                                                            + String.join(
-                                                                    ", ",
-                                                                    checksums.differingMembers())
-                                                            + " ("
-                                                            + checksums.collections()
-                                                            + "); no majority shows which data is"
-                                                            + " correct, so an operator must choose"
-                                                            + " the member to rebuild")));
-            int active = group.activeMembers().size();
-            int minimum = image.durability().minActiveMembers();
-            long unreachable = countUnreachable(group, health);
-            if (active < minimum) {
-                reasons.add(
-                        new Problem(
-                                ProblemCode.TOO_FEW_ACTIVE_MEMBERS,
-                                "shard group "
-                                        + group.id()
-                                        + " rejects writes: it has "
-                                        + active
-                                        + " active members, min_active_members is "
-                                        + minimum));
-            } else if (minimum > 1 && active - unreachable < minimum) {
-                reasons.add(
-                        new Problem(
-                                ProblemCode.TOO_FEW_ACTIVE_MEMBERS,
-                                "shard group "
-                                        + group.id()
-                                        + " rejects writes: "
-                                        + unreachable
-                                        + " of its "
-                                        + active
-                                        + " active members are unresponsive, min_active_members is "
-                                        + minimum));
-            } else if (image.durability().synchronous()
-                    && active == 1
-                    && !group.replicas().isEmpty()) {
-                reasons.add(
-                        new Problem(
-                                ProblemCode.NO_ACTIVE_REPLICA,
-                                "shard group "
-                                        + group.id()
-                                        + " has no active replica: recent writes are stored only on"
-                                        + " the primary"));
-            }
-        }
-        return reasons;
-    }
-
-    /**
-     * Counts the in-sync members that neither this coordinator nor their primary can reach. They
-     * stay in the in-sync set while {@code min_active_members} requires it.
-     */
-    private static long countUnreachable(ShardGroupImage group, ClusterHealth health) {
-        NodeReport primary =
-                health.node(group.primary().uri()).map(NodeStatus::report).orElse(null);
-        return group.activeMembers().stream()
-                .filter(
-                        member ->
-                                health.node(member.uri())
-                                        .filter(NodeStatus::isUnhealthy)
-                                        .isPresent())
-                .filter(
-                        member ->
-                                primary == null
-                                        || primary.unreachableMembers().containsKey(member.uri()))
-                .count();
-    }
-
-    /**
-     * Reports healthy members that cannot reach each other. Unhealthy members are reported
-     * separately.
-     */
-    private static List<Problem> connectivityProblems(ShardGroupImage group, ClusterHealth health) {
-        var reasons = new ArrayList<Problem>();
-        for (MemberImage member : group.members()) {
-            NodeReport report =
-                    health.node(member.uri())
-                            .filter(NodeStatus::isHealthy)
-                            .map(NodeStatus::report)
-                            .orElse(null);
-            if (report == null) continue;
-            new TreeMap<>(report.unreachableMembers())
-                    .forEach(
-                            (uri, reason) -> {
-                                if (health.node(uri).filter(NodeStatus::isHealthy).isPresent()) {
-                                    reasons.add(
-                                            new Problem(
-                                                    ProblemCode.PEER_UNREACHABLE,
-                                                    member.uri()
-                                                            + " cannot reach "
-                                                            + uri
-                                                            + ", a member of its shard group: "
-                                                            + reason
-                                                            + "; check that the members can reach"
-                                                            + " each other's gRPC ports and accept"
-                                                            + " each other's API keys"));
-                                }
-                            });
-        }
-        return reasons;
-    }
-
-    private static String describeOutOfSync(ShardGroupImage group, ReplicaImage replica) {
-        return "replica "
-                + replica.member().uri()
-                + " of shard group "
-                + group.id()
-                + " is "
-                + replica.state().text()
-                + ": it cannot be promoted automatically until it has caught up with its primary";
     }
 }

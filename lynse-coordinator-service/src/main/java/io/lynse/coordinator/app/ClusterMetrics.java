@@ -8,9 +8,9 @@ import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.MemberLag;
 import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.OwnerController;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.RebuildProgress;
 import io.lynse.coordinator.shardclient.Transport;
@@ -50,8 +50,8 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final CircuitBreakerRegistry breakers;
-    private final OwnerController owners;
-    private final LeaseController lease;
+    private final OwnerSupervisor owners;
+    private final LeaseElector lease;
     private final PromotionStats promotions;
     private final Set<String> bound = new HashSet<>(); // accessed by one thread at a time
     private volatile @Nullable Thread watcher;
@@ -60,8 +60,8 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
             MetadataAuthority authority,
             ClusterHealth health,
             CircuitBreakerRegistry breakers,
-            OwnerController owners,
-            LeaseController lease,
+            OwnerSupervisor owners,
+            LeaseElector lease,
             PromotionStats promotions) {
         this.authority = authority;
         this.health = health;

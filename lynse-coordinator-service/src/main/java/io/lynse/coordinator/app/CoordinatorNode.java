@@ -23,10 +23,10 @@ import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.lease.LeaderCommands;
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.OwnerController;
 import io.lynse.coordinator.metadata.OwnerDiscovery;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RetryTimeouts;
@@ -166,7 +166,7 @@ public class CoordinatorNode {
     @Bean(initMethod = "start")
     MonitorScheduler monitorScheduler(
             MetadataAuthority authority,
-            LeaseController lease,
+            LeaseElector lease,
             CoordinatorPeers peers,
             ShardClients shards,
             Switchover switchover,
@@ -230,12 +230,12 @@ public class CoordinatorNode {
     }
 
     @Bean(initMethod = "start")
-    OwnerController ownerController(
+    OwnerSupervisor ownerController(
             MetadataAuthority authority,
-            LeaseController lease,
+            LeaseElector lease,
             ShardClients shards,
             CoordinatorSettings settings) {
-        return new OwnerController(
+        return new OwnerSupervisor(
                 authority::image,
                 settings.owners(),
                 settings.cluster().nodes(),
@@ -245,18 +245,18 @@ public class CoordinatorNode {
     }
 
     @Bean
-    ClusterController clusterController(
+    ClusterStatusController clusterController(
             CoordinatorSettings settings,
             MetadataAuthority authority,
             ClusterHealth health,
-            LeaseController lease,
-            OwnerController owners) {
-        return new ClusterController(settings, authority, health, lease, owners);
+            LeaseElector lease,
+            OwnerSupervisor owners) {
+        return new ClusterStatusController(settings, authority, health, lease, owners);
     }
 
     @Bean
     OperatorController operatorController(
-            OwnerController owners,
+            OwnerSupervisor owners,
             MetadataAuthority authority,
             LeaderCommands commands,
             ShardClients shards,
@@ -271,7 +271,7 @@ public class CoordinatorNode {
     @Bean
     MemberController memberController(
             MetadataAuthority authority,
-            LeaseController lease,
+            LeaseElector lease,
             LeaderCommands commands,
             ShardClients shards,
             Switchover switchover,
@@ -296,8 +296,8 @@ public class CoordinatorNode {
             MetadataAuthority authority,
             ClusterHealth health,
             CircuitBreakerRegistry breakers,
-            OwnerController owners,
-            LeaseController lease,
+            OwnerSupervisor owners,
+            LeaseElector lease,
             PromotionStats promotions) {
         return new ClusterMetrics(authority, health, breakers, owners, lease, promotions);
     }

@@ -3,8 +3,8 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.lease.LeaderCommands;
-import io.lynse.coordinator.lease.LeaseController;
 import io.lynse.coordinator.lease.LeaseCore;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;
@@ -25,14 +25,14 @@ import java.util.UUID;
 class CoordinatorPeering {
 
     @Bean(initMethod = "start")
-    LeaseController leaseController(
+    LeaseElector leaseController(
             MetadataAuthority authority, StateFile cache, CoordinatorSettings settings) {
         var self = new LeaseImage.Holder(settings.coordinatorId(), UUID.randomUUID().toString());
         LeaseImage.Holder predecessor =
                 cache.recordHolder(self.incarnation())
                         .map(previous -> new LeaseImage.Holder(settings.coordinatorId(), previous))
                         .orElse(null);
-        return new LeaseController(
+        return new LeaseElector(
                 authority,
                 self,
                 predecessor,
@@ -41,7 +41,7 @@ class CoordinatorPeering {
     }
 
     @Bean
-    LeaseReleaseLifecycle leaseReturn(LeaseController lease) {
+    LeaseReleaseLifecycle leaseReturn(LeaseElector lease) {
         return new LeaseReleaseLifecycle(lease);
     }
 
@@ -52,7 +52,7 @@ class CoordinatorPeering {
 
     @Bean
     HttpPeers peers(
-            CoordinatorSettings settings, LeaseController lease, CoordinatorKeys keys, Tls tls) {
+            CoordinatorSettings settings, LeaseElector lease, CoordinatorKeys keys, Tls tls) {
         return new HttpPeers(settings.coordinatorUri(), lease::status, keys, tls);
     }
 
@@ -67,7 +67,7 @@ class CoordinatorPeering {
      */
     @Bean
     FilterRegistrationBean<ForwardFilter> forwardFilter(
-            LeaseController lease,
+            LeaseElector lease,
             MetadataAuthority authority,
             CoordinatorSettings settings,
             HttpApiSettings http,
@@ -86,7 +86,7 @@ class CoordinatorPeering {
     }
 
     @Bean
-    LeaderCommands ledCommands(MetadataAuthority authority, LeaseController lease) {
+    LeaderCommands ledCommands(MetadataAuthority authority, LeaseElector lease) {
         return new LeaderCommands(authority, lease);
     }
 }

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.peer.ForwardPolicy;
 import io.lynse.coordinator.peer.ForwardPolicy.Decision;
@@ -63,7 +63,7 @@ final class ForwardFilter implements Filter {
     private static final List<String> RELAYED_HEADERS =
             List.of("Content-Type", "Retry-After", "WWW-Authenticate");
 
-    private final LeaseController lease;
+    private final LeaseElector lease;
     private final MetadataAuthority authority;
     private final String self;
     private final Duration requestTimeout;
@@ -76,7 +76,7 @@ final class ForwardFilter implements Filter {
      * @param sslContext verifies the leader's TLS certificate
      */
     ForwardFilter(
-            LeaseController lease,
+            LeaseElector lease,
             MetadataAuthority authority,
             String self,
             Duration requestTimeout,

@@ -1,6 +1,6 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 
 import org.springframework.context.SmartLifecycle;
 
@@ -10,10 +10,10 @@ import org.springframework.context.SmartLifecycle;
  */
 final class LeaseReleaseLifecycle implements SmartLifecycle {
 
-    private final LeaseController lease;
+    private final LeaseElector lease;
     private volatile boolean running;
 
-    LeaseReleaseLifecycle(LeaseController lease) {
+    LeaseReleaseLifecycle(LeaseElector lease) {
         this.lease = lease;
     }
 

@@ -2,7 +2,7 @@ package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.admin.GroupService;
 import io.lynse.coordinator.admin.MinActiveMembersService;
-import io.lynse.coordinator.metadata.OwnerController;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.OwnersStatus;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
@@ -25,12 +25,12 @@ final class OperatorController {
 
     private static final String MIN_ACTIVE_MEMBERS = "min_active_members";
 
-    private final OwnerController owners;
+    private final OwnerSupervisor owners;
     private final GroupService groups;
     private final MinActiveMembersService minimum;
 
     OperatorController(
-            OwnerController owners, GroupService groups, MinActiveMembersService minimum) {
+            OwnerSupervisor owners, GroupService groups, MinActiveMembersService minimum) {
         this.owners = owners;
         this.groups = groups;
         this.minimum = minimum;

@@ -129,7 +129,7 @@ public record CandidateReport(
                         report.lastLsn(),
                         report.committedLsn(),
                         report.unverified());
-        if (!diskStalled || report.integrity() != DataIntegrity.WHOLE) {
+        if (!diskStalled || report.integrity() != DataIntegrity.INTACT) {
             return new CandidateReport(
                     isServingPrimary,
                     report.seenEpoch(),
@@ -159,7 +159,7 @@ public record CandidateReport(
     }
 
     public boolean isIntact() {
-        return integrity == DataIntegrity.WHOLE;
+        return integrity == DataIntegrity.INTACT;
     }
 
     /**

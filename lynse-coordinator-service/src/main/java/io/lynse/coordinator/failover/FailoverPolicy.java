@@ -37,6 +37,23 @@ import java.util.stream.Stream;
  */
 public final class FailoverPolicy {
 
+    /**
+     * Ranks eligible in-sync members by, in order: intact data, no missing collection, highest
+     * epoch seen, a disk that is not full, longest log, being the current primary, and highest URI.
+     * The greatest candidate wins.
+     *
+     * <p>Every candidate has all acknowledged writes. A longer log only preserves more
+     * unacknowledged ones.
+     */
+    private static final Comparator<Candidate> CANDIDATE_RANKING =
+            Comparator.comparing((Candidate candidate) -> candidate.report().isIntact())
+                    .thenComparing(candidate -> !candidate.isReplicaWithProblem())
+                    .thenComparing(candidate -> candidate.report().seenEpoch())
+                    .thenComparing(candidate -> !candidate.report().diskFull())
+                    .thenComparing(candidate -> candidate.report().lastLsn())
+                    .thenComparing(Candidate::wasPrimary)
+                    .thenComparing(candidate -> candidate.member().uri());
+
     private FailoverPolicy() {}
 
     /**
@@ -116,11 +133,11 @@ public final class FailoverPolicy {
         // Regardless of its data integrity.
         if (chosen.wasPrimary()) return PromotionCause.RESTARTED;
         return switch (primary.integrity()) {
-            case WHOLE ->
+            case INTACT ->
                     primary.needsNewEpoch(group.epoch())
                             ? PromotionCause.RESTARTED
                             : PromotionCause.NOT_LEADING;
-            case DAMAGED, LOST -> PromotionCause.DAMAGED;
+            case CORRUPT, LOST -> PromotionCause.DAMAGED;
             case UNCERTAIN -> PromotionCause.DISK_FAILED;
         };
     }
@@ -171,17 +188,7 @@ public final class FailoverPolicy {
     }
 
     private static Optional<Candidate> best(Stream<Candidate> candidates) {
-        return candidates
-                // Every candidate has all acknowledged writes. The longest log also preserves the
-                // most unacknowledged ones.
-                .max(
-                Comparator.comparing((Candidate candidate) -> candidate.report().isIntact())
-                        .thenComparing(candidate -> !candidate.isIncomplete())
-                        .thenComparing(candidate -> candidate.report().seenEpoch())
-                        .thenComparing(candidate -> !candidate.report().diskFull())
-                        .thenComparing(candidate -> candidate.report().lastLsn())
-                        .thenComparing(Candidate::wasPrimary)
-                        .thenComparing(candidate -> candidate.member().uri()));
+        return candidates.max(CANDIDATE_RANKING);
     }
 
     private static Problem unavailableReason(
@@ -223,10 +230,12 @@ public final class FailoverPolicy {
         }
 
         /**
-         * Returns whether this replica lacks a collection. A replica without a primary still
-         * reports its data as intact then, because it may be the only one left.
+         * Returns whether this candidate is a replica that reports a problem. If its data is
+         * reported as intact, the problem is typically a missing collection: a replica without a
+         * primary does not mark its data as corrupt for that, because it may be the only member
+         * left.
          */
-        boolean isIncomplete() {
+        boolean isReplicaWithProblem() {
             return !wasPrimary && !report.problem().isEmpty();
         }
 

@@ -30,10 +30,10 @@ public final class ForcePromotionPolicy {
                             + integrityByMember.keySet());
         }
         return switch (integrity) {
-            case WHOLE -> Optional.empty();
-            case DAMAGED ->
+            case INTACT -> Optional.empty();
+            case CORRUPT ->
                     integrityByMember.entrySet().stream()
-                            .filter(other -> other.getValue() == DataIntegrity.WHOLE)
+                            .filter(other -> other.getValue() == DataIntegrity.INTACT)
                             .map(other -> other.getKey().toString())
                             .min(String::compareTo)
                             .map(

@@ -133,9 +133,9 @@ public final class GroupMonitorCore {
     private @Nullable FailoverDecision decision;
     private boolean proposing;
     private @Nullable ShardGroupImage proposedOn;
-    private long proposedAt;
+    private long proposedAtNanos;
     private String lastBindUri = ""; // the address of the last bind attempt
-    private @Nullable Long peerProbesRequestedAt;
+    private @Nullable Long peerProbesRequestedAtNanos;
 
     public GroupMonitorCore(Settings settings, CircuitBreakerRegistry breakers) {
         this.settings = settings;
@@ -207,7 +207,7 @@ public final class GroupMonitorCore {
     public long nextDue(long now) {
         long next = now + settings.interval().toNanos();
         for (MonitoredMember member : members.values()) {
-            if (!member.probing() && next - member.dueAt() > 0) next = member.dueAt();
+            if (!member.probing() && next - member.dueAtNanos() > 0) next = member.dueAtNanos();
         }
         return next;
     }
@@ -385,12 +385,13 @@ public final class GroupMonitorCore {
      */
     private boolean tryStartProposal(ShardGroupImage group, long now) {
         if (proposing
-                || group.equals(proposedOn) && now - proposedAt < settings.interval().toNanos()) {
+                || group.equals(proposedOn)
+                        && now - proposedAtNanos < settings.interval().toNanos()) {
             return false;
         }
         proposing = true;
         proposedOn = group;
-        proposedAt = now;
+        proposedAtNanos = now;
         return true;
     }
 
@@ -409,8 +410,8 @@ public final class GroupMonitorCore {
      * only from here. Each could be promoted or confirm the primary.
      */
     private void requestPeerProbes(ShardGroupImage group, long now, List<Action> actions) {
-        if (peerProbesRequestedAt != null
-                && now - peerProbesRequestedAt < settings.interval().toNanos()) {
+        if (peerProbesRequestedAtNanos != null
+                && now - peerProbesRequestedAtNanos < settings.interval().toNanos()) {
             return;
         }
         List<String> unreachable =
@@ -419,7 +420,7 @@ public final class GroupMonitorCore {
                         .filter(this::isUnhealthy)
                         .toList();
         if (unreachable.isEmpty()) return;
-        peerProbesRequestedAt = now;
+        peerProbesRequestedAtNanos = now;
         actions.add(new Action.RequestPeerProbes(unreachable));
     }
 

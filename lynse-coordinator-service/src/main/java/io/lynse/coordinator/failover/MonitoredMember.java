@@ -21,13 +21,13 @@ final class MonitoredMember {
     private boolean outdated; // the running probe carries an earlier epoch
     // Coordinators that requested a probe, with the request time.
     private final Map<String, Long> requesters = new LinkedHashMap<>();
-    private long sentAt;
-    private long dueAt;
+    private long sentAtNanos;
+    private long dueAtNanos;
 
     MonitoredMember(NodeBreaker breaker, long now) {
         this.breaker = breaker;
-        dueAt = now;
-        sentAt = now;
+        dueAtNanos = now;
+        sentAtNanos = now;
     }
 
     /** Returns the result of the last probe in this epoch. */
@@ -56,12 +56,12 @@ final class MonitoredMember {
         return probing;
     }
 
-    long dueAt() {
-        return dueAt;
+    long dueAtNanos() {
+        return dueAtNanos;
     }
 
     boolean isDue(long now) {
-        return !probing && now - dueAt >= 0;
+        return !probing && now - dueAtNanos >= 0;
     }
 
     /**
@@ -71,8 +71,8 @@ final class MonitoredMember {
      */
     void onProbeSent(long now, long intervalNanos) {
         probing = true;
-        sentAt = now;
-        dueAt = now + intervalNanos;
+        sentAtNanos = now;
+        dueAtNanos = now + intervalNanos;
     }
 
     /**
@@ -81,8 +81,8 @@ final class MonitoredMember {
      * @param minGapNanos the minimum nanoseconds between the start of the last probe and the next
      */
     void expedite(long now, long minGapNanos) {
-        long soon = later(now, sentAt + minGapNanos);
-        if (dueAt - soon > 0) dueAt = soon;
+        long soon = later(now, sentAtNanos + minGapNanos);
+        if (dueAtNanos - soon > 0) dueAtNanos = soon;
     }
 
     void requestProbe(String requester, long now) {
@@ -99,7 +99,9 @@ final class MonitoredMember {
                 requesters.keySet().stream()
                         .filter(
                                 requester ->
-                                        sentAt - Objects.requireNonNull(requesters.get(requester))
+                                        sentAtNanos
+                                                        - Objects.requireNonNull(
+                                                                requesters.get(requester))
                                                 >= 0)
                         .toList();
         satisfied.forEach(requesters::remove);

@@ -46,8 +46,8 @@ record RestartCheck(
                             ProblemCode.RESTARTED_MEMBER_BEHIND,
                             member + " was restarted and has not caught up with the primary yet"));
         }
-        Lsn floor = floor();
-        if (report.lastLsn().compareTo(floor) < 0) {
+        Lsn floorLsn = floorLsn();
+        if (report.lastLsn().compareTo(floorLsn) < 0) {
             return Optional.of(
                     new Problem(
                             ProblemCode.RESTARTED_MEMBER_BEHIND,
@@ -56,7 +56,7 @@ record RestartCheck(
                                     + " ends at LSN "
                                     + report.lastLsn()
                                     + ", but LSN "
-                                    + floor
+                                    + floorLsn
                                     + " was committed: its data directory is an old copy. Put the"
                                     + " current data directory back, or use force-promote on the"
                                     + " member with the most data"));
@@ -74,8 +74,8 @@ record RestartCheck(
                 || (member.equals(group.primary()) && report.needsNewEpoch(group.epoch()));
     }
 
-    private Lsn floor() {
-        Lsn floor = group.floor();
+    private Lsn floorLsn() {
+        Lsn floorLsn = group.floorLsn();
         for (MemberImage member : group.members()) {
             CandidateReport report = reports.get(member);
             if (report == null) continue;
@@ -84,11 +84,11 @@ record RestartCheck(
             boolean counts =
                     group.activeMembers().contains(member)
                             || report.log().lastEpoch().equals(group.epoch());
-            if (counts && report.log().committed().compareTo(floor) > 0) {
-                floor = report.log().committed();
+            if (counts && report.log().committed().compareTo(floorLsn) > 0) {
+                floorLsn = report.log().committed();
             }
         }
-        return floor;
+        return floorLsn;
     }
 
     private Optional<Problem> witnessObjection(MemberImage member, LogReport log) {
@@ -99,7 +99,7 @@ record RestartCheck(
             CandidateReport witness = reports.get(other);
             if (witness == null) {
                 unresponsive.add(other.uri());
-            } else if (witness.integrity() != DataIntegrity.DAMAGED
+            } else if (witness.integrity() != DataIntegrity.CORRUPT
                     && witness.integrity() != DataIntegrity.LOST) {
                 if (log.isBehind(witness.log())) {
                     return Optional.of(

@@ -33,14 +33,14 @@ final class CoordinatorLiveness {
     private record HeartbeatCounters(long announcements, LeaseEpoch leaseEpoch, long renewals) {}
 
     private record Tracked(
-            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAt) {}
+            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAtNanos) {}
 
     private final long leaseNanos;
     private final LeaseImage.Holder self;
     private final LeaseImage.@Nullable Holder predecessor;
     // In registration order.
     private Map<LeaseImage.Holder, Tracked> tracked = new LinkedHashMap<>();
-    private @Nullable Long announcedAt;
+    private @Nullable Long announcedAtNanos;
 
     /**
      * Creates the tracker.
@@ -69,7 +69,7 @@ final class CoordinatorLiveness {
                                             coordinator,
                                             counters,
                                             before != null && before.counters.equals(counters)
-                                                    ? before.lastHeartbeatAt
+                                                    ? before.lastHeartbeatAtNanos
                                                     : now));
                         });
         tracked = next;
@@ -130,8 +130,8 @@ final class CoordinatorLiveness {
      */
     boolean tryAnnounce(long now, boolean isLeader) {
         if (isRegistered() && isLeader) return false;
-        if (announcedAt != null && now - announcedAt < leaseNanos / 3) return false;
-        announcedAt = now;
+        if (announcedAtNanos != null && now - announcedAtNanos < leaseNanos / 3) return false;
+        announcedAtNanos = now;
         return true;
     }
 
@@ -145,7 +145,7 @@ final class CoordinatorLiveness {
                         other ->
                                 isOther(other)
                                         && (isPredecessor(other)
-                                                || now - other.lastHeartbeatAt
+                                                || now - other.lastHeartbeatAtNanos
                                                         >= RETIRE_AFTER_LEASES * leaseNanos))
                 .findFirst()
                 .map(
@@ -170,6 +170,6 @@ final class CoordinatorLiveness {
     }
 
     private boolean isAlive(Tracked entry, long now) {
-        return !isPredecessor(entry) && now - entry.lastHeartbeatAt < leaseNanos;
+        return !isPredecessor(entry) && now - entry.lastHeartbeatAtNanos < leaseNanos;
     }
 }

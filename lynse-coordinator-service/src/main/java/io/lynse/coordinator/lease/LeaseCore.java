@@ -55,17 +55,17 @@ public final class LeaseCore {
         }
     }
 
-    private record Request(Command command, long sentAt) {}
+    private record Request(Command command, long sentAtNanos) {}
 
     private final Settings settings;
     private final LeaseImage.Holder self;
     private final LeaseImage.@Nullable Holder predecessor;
 
     private LeaseImage observed = LeaseImage.NONE;
-    private long observedAt;
+    private long observedAtNanos;
     private LeaseEpoch held = LeaseEpoch.NONE;
     private long validUntil;
-    private long renewedAt;
+    private long renewedAtNanos;
     private @Nullable Request request;
     private LeaseEpoch releasedEpoch = LeaseEpoch.NONE;
     private long abstainUntil;
@@ -88,9 +88,9 @@ public final class LeaseCore {
         this.settings = settings;
         this.self = self;
         this.predecessor = predecessor;
-        observedAt = now;
+        observedAtNanos = now;
         validUntil = now;
-        renewedAt = now;
+        renewedAtNanos = now;
         abstainUntil = now;
     }
 
@@ -102,7 +102,7 @@ public final class LeaseCore {
                                 && lease.renewals() <= observed.renewals();
         if (older) return;
         observed = lease;
-        observedAt = now;
+        observedAtNanos = now;
     }
 
     /** Returns the lease epoch if this coordinator holds a valid lease. */
@@ -122,7 +122,7 @@ public final class LeaseCore {
      */
     public Optional<ActiveLease> activeLease(long now) {
         LeaseImage.Holder holder = observed.holder();
-        long ageNanos = now - observedAt;
+        long ageNanos = now - observedAtNanos;
         if (holder == null
                 || holder.equals(predecessor)
                 || ageNanos >= settings.duration().toNanos()) {
@@ -139,7 +139,7 @@ public final class LeaseCore {
         if (request != null) return Optional.empty();
         Command command;
         if (heldLease(now).isPresent()) {
-            if (now - renewedAt < settings.renewal().toNanos()) return Optional.empty();
+            if (now - renewedAtNanos < settings.renewal().toNanos()) return Optional.empty();
             command = new Command.RenewLease(self, held);
         } else {
             // There is no need to wait for a released lease, or for this process's own lease after
@@ -160,8 +160,8 @@ public final class LeaseCore {
         boolean mine = self.equals(lease.holder()) && lease.epoch().compareTo(releasedEpoch) > 0;
         if (sent == null || !mine) return;
         held = lease.epoch();
-        renewedAt = sent.sentAt;
-        validUntil = sent.sentAt + settings.duration().minus(settings.margin()).toNanos();
+        renewedAtNanos = sent.sentAtNanos;
+        validUntil = sent.sentAtNanos + settings.duration().minus(settings.margin()).toNanos();
     }
 
     /**

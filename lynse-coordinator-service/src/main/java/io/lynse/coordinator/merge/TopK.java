@@ -22,8 +22,8 @@ public final class TopK {
     /**
      * Returns the best hits over all lists. Costs one comparison per list for each returned hit.
      *
-     * <p>A bucket that is being moved is served by two groups, so a row can appear twice. Only its
-     * better hit is kept.
+     * <p>If an id occurs in several lists, only its best hit is kept. Routing assigns each id to
+     * one group, so this is only a safeguard.
      *
      * @param lists one list per shard group, in any order; each is sorted as {@link Hits} specifies
      * @param k the page size, at least 0

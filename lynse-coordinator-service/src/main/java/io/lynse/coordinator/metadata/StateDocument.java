@@ -143,7 +143,7 @@ public final class StateDocument {
         out.put("primary_node_id", nodeId(group.primary()));
         out.put("primary_epoch", group.epoch().value());
         out.put("version", group.version());
-        out.put("floor_lsn", group.floor().value());
+        out.put("floor_lsn", group.floorLsn().value());
         var replicas = new ArrayList<Map<String, @Nullable Object>>();
         for (ReplicaImage replica : group.replicas()) {
             var entry = new TreeMap<String, @Nullable Object>();

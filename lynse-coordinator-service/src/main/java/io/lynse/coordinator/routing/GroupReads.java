@@ -5,7 +5,7 @@ import io.lynse.coordinator.routing.ReadAttempts.Next;
 import io.lynse.coordinator.routing.ReadAttempts.Requirement;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.ReadFence;
-import io.lynse.coordinator.shardclient.ReadFence.Confirmation;
+import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -94,10 +94,10 @@ final class GroupReads {
             switch (attempts.next(group, this::isUnresponsive, refresher.noPromotionReason())) {
                 case Next.Read(MemberImage member, Epoch epoch) -> {
                     target = member;
-                    Confirmation required =
+                    ReadConsistency required =
                             attempts.requirement() == Requirement.STRONG
-                                    ? Confirmation.ALL
-                                    : Confirmation.PRIMARY;
+                                    ? ReadConsistency.STRONG
+                                    : ReadConsistency.DEFAULT;
                     switch (callMember(
                             group,
                             member,
@@ -106,7 +106,7 @@ final class GroupReads {
                             deadline,
                             attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
-                            if (required == Confirmation.PRIMARY) {
+                            if (required == ReadConsistency.DEFAULT) {
                                 authority
                                         .quorumHealth()
                                         .staleImageReason()
@@ -124,7 +124,7 @@ final class GroupReads {
                     switch (callMember(
                             group,
                             member,
-                            new ReadFence(id, epoch, Confirmation.NONE),
+                            new ReadFence(id, epoch, ReadConsistency.UNCONFIRMED),
                             timeout,
                             deadline,
                             attempt)) {
@@ -189,7 +189,7 @@ final class GroupReads {
         // member can be tried.
         boolean replaceable =
                 !isUnresponsive
-                        && fence.confirmation() != Confirmation.ALL
+                        && fence.consistency() != ReadConsistency.STRONG
                         && group.activeMembers().size() > 1;
         boolean shortened = isUnresponsive && group.activeMembers().size() > 1;
         Deadline attemptDeadline =

@@ -2,7 +2,7 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.ReadFence;
-import io.lynse.coordinator.shardclient.ReadFence.Confirmation;
+import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
@@ -136,7 +136,7 @@ final class MirroredReads {
         if (replicas.isEmpty()) return;
         MemberImage replica = replicas.get(ThreadLocalRandom.current().nextInt(replicas.size()));
         // Unconfirmed, so the primary is not involved.
-        var fence = new ReadFence(id, group.epoch(), Confirmation.NONE);
+        var fence = new ReadFence(id, group.epoch(), ReadConsistency.UNCONFIRMED);
         try {
             caller.call(
                     new GroupFence(id, group.epoch()),

@@ -24,7 +24,7 @@ final class SlowRequestLog {
     private static final int REASONS_MAX = 10;
 
     private final LongSupplier nanos;
-    private final Map<ShardGroupId, Long> lastLoggedAt = new ConcurrentHashMap<>();
+    private final Map<ShardGroupId, Long> lastLoggedAtNanos = new ConcurrentHashMap<>();
 
     /**
      * Creates the log.
@@ -76,9 +76,9 @@ final class SlowRequestLog {
 
     private boolean tryAcquireLogSlot(ShardGroupId group) {
         long now = nanos.getAsLong();
-        Long before = lastLoggedAt.putIfAbsent(group, now);
+        Long before = lastLoggedAtNanos.putIfAbsent(group, now);
         return before == null
                 || now - before >= LOG_INTERVAL.toNanos()
-                        && lastLoggedAt.replace(group, before, now);
+                        && lastLoggedAtNanos.replace(group, before, now);
     }
 }

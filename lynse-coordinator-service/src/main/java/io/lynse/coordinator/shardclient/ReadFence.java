@@ -3,18 +3,18 @@ package io.lynse.coordinator.shardclient;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
-/** The fencing token of a read, with the confirmation that a member needs before it responds. */
-public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmation) {
+/** The fencing token of a read, with the consistency level that the member must provide. */
+public record ReadFence(ShardGroupId group, Epoch epoch, ReadConsistency consistency) {
 
-    public enum Confirmation {
+    public enum ReadConsistency {
         /**
          * The primary serves the read, or an in-sync replica does with the primary's confirmation.
          */
-        PRIMARY,
+        DEFAULT,
         /** The primary serves the read after all in-sync members have confirmed its epoch. */
-        ALL,
+        STRONG,
         /** An in-sync member serves the read from its committed data, without confirmation. */
-        NONE
+        UNCONFIRMED
     }
 
     io.lynse.wire.v1.ReadFence toMessage() {
@@ -22,10 +22,10 @@ public record ReadFence(ShardGroupId group, Epoch epoch, Confirmation confirmati
                 .setGroup(group.value())
                 .setPrimaryEpoch(epoch.value())
                 .setConsistency(
-                        switch (confirmation) {
-                            case PRIMARY -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
-                            case ALL -> io.lynse.wire.v1.ReadFence.Consistency.STRONG;
-                            case NONE -> io.lynse.wire.v1.ReadFence.Consistency.UNCONFIRMED;
+                        switch (consistency) {
+                            case DEFAULT -> io.lynse.wire.v1.ReadFence.Consistency.DEFAULT;
+                            case STRONG -> io.lynse.wire.v1.ReadFence.Consistency.STRONG;
+                            case UNCONFIRMED -> io.lynse.wire.v1.ReadFence.Consistency.UNCONFIRMED;
                         })
                 .build();
     }

@@ -18,9 +18,9 @@ public final class IdBlock {
 
         /**
          * The caller must find the lowest id above all stored rows of the collection and pass it to
-         * {@link #setFloor}.
+         * {@link #setFirstFreeId}.
          */
-        record NeedsFloor() implements Next {}
+        record NeedsFirstFreeId() implements Next {}
 
         /**
          * The caller must allocate {@code count} ids, none below {@code atLeast}, in the metadata,
@@ -40,7 +40,7 @@ public final class IdBlock {
      * Takes {@code count} consecutive ids (at least 1), or returns what the caller must do first.
      */
     public Next take(int count) {
-        if (atLeast < 0) return new Next.NeedsFloor();
+        if (atLeast < 0) return new Next.NeedsFirstFreeId();
         long missing = count - (end - next);
         if (missing > 0) {
             return new Next.NeedsAllocation(
@@ -51,7 +51,7 @@ public final class IdBlock {
         return new Next.Taken(taken);
     }
 
-    public void setFloor(long lowestFree) {
+    public void setFirstFreeId(long lowestFree) {
         atLeast = lowestFree;
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * that a client chose. The group then rejects the row, and {@link #invalidate} makes the next block
  * start above all stored ids.
  */
-final class IdBlocks {
+public final class IdBlocks {
 
     /**
      * Maximum wait for a collection's lock. It is longer than the wait for a restarting group.
@@ -47,16 +47,18 @@ final class IdBlocks {
      * Finds the lowest id above all stored rows of a collection. Called on first use and after a
      * collision.
      */
-    interface FloorLookup {
+    @FunctionalInterface
+    public interface FirstFreeIdLookup {
         long find();
     }
 
     /** Takes {@code count} consecutive ids (at least 1). */
-    Ids.Range take(CollectionId collection, int count, FloorLookup floor, Deadline deadline) {
+    Ids.Range take(
+            CollectionId collection, int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
         CollectionAllocator blocks =
                 collections.computeIfAbsent(collection, CollectionAllocator::new);
         evictDroppedCollections();
-        return blocks.take(count, floor, deadline);
+        return blocks.take(count, firstFreeId, deadline);
     }
 
     /**
@@ -95,7 +97,7 @@ final class IdBlocks {
             }
         }
 
-        Ids.Range take(int count, FloorLookup floor, Deadline deadline) {
+        Ids.Range take(int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
             if (!tryLock(deadline.atMost(LOCK_TIMEOUT))) {
                 throw new LynseException(
                         new LynseError.Unavailable(
@@ -111,8 +113,8 @@ final class IdBlocks {
                         case IdBlock.Next.Taken(Ids.Range ids) -> {
                             return ids;
                         }
-                        case IdBlock.Next.NeedsFloor() ->
-                                block.setFloor(WritePreparation.step(floor::find));
+                        case IdBlock.Next.NeedsFirstFreeId() ->
+                                block.setFirstFreeId(WritePreparation.step(firstFreeId::find));
                         case IdBlock.Next.NeedsAllocation(long missing, long atLeast) -> {
                             var accepted =
                                     WritePreparation.step(

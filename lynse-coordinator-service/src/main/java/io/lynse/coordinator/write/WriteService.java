@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -50,7 +51,7 @@ public final class WriteService {
      * Maximum rounds of collisions between generated and explicit ids. More rounds mean that a
      * client inserts ids faster than new ones can be allocated.
      */
-    private static final int COLLISIONS_MAX = 16;
+    private static final int COLLISION_ROUNDS_MAX = 16;
 
     private final MetadataAuthority authority;
     private final GroupCalls groups;
@@ -82,8 +83,8 @@ public final class WriteService {
      *
      * @param key the client's idempotency key, or null
      * @param memory holds the batch; the parts are sent directly from it
-     * @param floor supplies the lowest integer id above all rows of the collection; called only if
-     *     ids must be generated
+     * @param firstFreeId finds the lowest integer id above all rows of the collection; called only
+     *     if ids must be generated
      * @return one id per row, in row order
      * @throws LynseException InvalidArgument if the whole batch is rejected, PartialWrite if only
      *     some groups wrote their part, or KeyReused if a different request used the key
@@ -93,7 +94,7 @@ public final class WriteService {
             RowBatch batch,
             @Nullable IdempotencyKey key,
             RequestMemory memory,
-            Supplier<Long> floor,
+            IdBlocks.FirstFreeIdLookup firstFreeId,
             Deadline deadline) {
         if (batch.count() == 0) return Ids.NONE;
         rejectNonFinite(batch);
@@ -103,12 +104,13 @@ public final class WriteService {
                 key == null
                         ? null
                         : new KeyedRequest(collection.id(), key, RequestDigest.of(batch));
-        fixDimension(collection, batch.vectors().dimension(), deadline);
+        setOrCheckDimension(collection, batch.vectors().dimension(), deadline);
         // All groups and all resent parts share one stamp; the row position breaks ties. A client
         // retry gets a new stamp.
         long stamp = clock.next();
         return ids == null
-                ? writeWithGeneratedIds(collection, batch, keyed, memory, stamp, floor, deadline)
+                ? writeWithGeneratedIds(
+                        collection, batch, keyed, memory, stamp, firstFreeId, deadline)
                 : writeWithExplicitIds(collection, batch, ids, keyed, memory, stamp, deadline);
     }
 
@@ -122,7 +124,7 @@ public final class WriteService {
             Deadline deadline) {
         PartWriteIds writeIds = claimKey(collection, keyed, deadline);
         throwIfFailed(
-                send(
+                sendParts(
                         RowPartition.of(collection, ids),
                         writeIds,
                         (part, request) -> entry(collection, batch, part, stamp, request),
@@ -151,7 +153,8 @@ public final class WriteService {
     /**
      * Writes rows with generated ids. If a generated id collides with an explicit one, the group
      * rejects its part and those rows get new ids. All other rows keep theirs. Each rejected part
-     * is retried separately, because different groups may respond on each client retry.
+     * gets its own round and key claim, so that a client's retry finds the same ids even if a
+     * different set of groups responds.
      */
     private Ids writeWithGeneratedIds(
             CollectionImage collection,
@@ -159,7 +162,7 @@ public final class WriteService {
             @Nullable KeyedRequest keyed,
             RequestMemory memory,
             long stamp,
-            Supplier<Long> floor,
+            IdBlocks.FirstFreeIdLookup firstFreeId,
             Deadline deadline) {
         var ids = new long[batch.count()];
         var finalOutcomes = new ArrayList<PartOutcome>();
@@ -168,9 +171,9 @@ public final class WriteService {
         while (!pendingRounds.isEmpty()) {
             IdRound idRound = pendingRounds.remove();
             int[] rows = idRound.rows();
-            Ids.Range taken;
+            Ids.Range allocatedIds;
             try {
-                taken = allocateIds(idRound, collection, keyed, floor, deadline);
+                allocatedIds = allocateIds(idRound, collection, keyed, firstFreeId, deadline);
             } catch (LynseException failure) {
                 if (idRound.rejectedBy() == null) throw failure;
                 // Other rows may already be written, so report this failure as one part of the
@@ -179,12 +182,12 @@ public final class WriteService {
                         new PartOutcome(new Part(idRound.rejectedBy(), rows), failure.error()));
                 continue;
             }
-            for (int i = 0; i < rows.length; i++) ids[rows[i]] = taken.intAt(i);
+            for (int i = 0; i < rows.length; i++) ids[rows[i]] = allocatedIds.intAt(i);
             RowBatch assigned = batch.withIds(toCompactIds(ids));
             List<PartOutcome> outcomes =
-                    send(
-                            toRequestPositions(RowPartition.of(collection, taken), rows),
-                            keyed == null ? randomWriteIds : keyed.parts(taken),
+                    sendParts(
+                            toRequestPositions(RowPartition.of(collection, allocatedIds), rows),
+                            keyed == null ? randomWriteIds : keyed.parts(allocatedIds),
                             (part, request) -> entry(collection, assigned, part, stamp, request),
                             memory,
                             deadline);
@@ -192,7 +195,7 @@ public final class WriteService {
                 blocks.invalidate(collection.id());
             }
             for (PartOutcome outcome : outcomes) {
-                if (idRound.round() < COLLISIONS_MAX && isIdCollision(outcome)) {
+                if (idRound.round() < COLLISION_ROUNDS_MAX && isIdCollision(outcome)) {
                     pendingRounds.add(
                             new IdRound(
                                     outcome.part().rows(),
@@ -212,20 +215,25 @@ public final class WriteService {
             IdRound idRound,
             CollectionImage collection,
             @Nullable KeyedRequest keyed,
-            Supplier<Long> floor,
+            IdBlocks.FirstFreeIdLookup firstFreeId,
             Deadline deadline) {
-        Ids.Range taken = blocks.take(collection.id(), idRound.rows().length, floor::get, deadline);
+        Ids.Range allocatedIds =
+                blocks.take(collection.id(), idRound.rows().length, firstFreeId, deadline);
         return keyed == null
-                ? taken
+                ? allocatedIds
                 : claims.claim(
                                 collection,
                                 keyed,
                                 keyed.claim(idRound.round(), idRound.rows()),
-                                taken,
+                                allocatedIds,
                                 deadline)
                         .orElseThrow();
     }
 
+    /**
+     * Returns whether a group rejected a part because one of its ids exists. Generated ids are
+     * valid and distinct, so that is the only possible error on the field {@code ids}.
+     */
     private static boolean isIdCollision(PartOutcome outcome) {
         return outcome.error() instanceof LynseError.InvalidArgument(String field, _)
                 && field.equals("ids");
@@ -254,29 +262,25 @@ public final class WriteService {
             @Nullable IdempotencyKey key,
             Deadline deadline) {
         if (ids.size() == 0) return;
-        PartWriteIds writeIds =
-                claimKey(
-                        collection,
-                        key == null
-                                ? null
-                                : new KeyedRequest(
-                                        collection.id(), key, RequestDigest.of(ids, deleted)),
-                        deadline);
-        throwIfFailed(
-                send(
+        KeyedRequest keyed =
+                key == null
+                        ? null
+                        : new KeyedRequest(collection.id(), key, RequestDigest.of(ids, deleted));
+        PartWriteIds writeIds = claimKey(collection, keyed, deadline);
+        List<PartOutcome> outcomes =
+                sendParts(
                         RowPartition.of(collection, ids),
                         writeIds,
-                        (part, request) ->
-                                OutgoingEntry.markRows(
-                                        collection.id(),
-                                        part.rows().length == ids.size()
-                                                ? ids
-                                                : ids.pick(part.rows()),
-                                        deleted,
-                                        request),
+                        (part, request) -> tombstoneEntry(collection, ids, part, deleted, request),
                         RequestMemory.unbounded(),
-                        deadline),
-                ids);
+                        deadline);
+        throwIfFailed(outcomes, ids);
+    }
+
+    private static OutgoingEntry tombstoneEntry(
+            CollectionImage collection, Ids ids, Part part, boolean deleted, RequestId request) {
+        Ids partIds = part.rows().length == ids.size() ? ids : ids.pick(part.rows());
+        return OutgoingEntry.markRows(collection.id(), partIds, deleted, request);
     }
 
     private OutgoingEntry entry(
@@ -284,23 +288,18 @@ public final class WriteService {
         return OutgoingEntry.writeRows(collection.id(), batch, part.rows(), stamp, request);
     }
 
-    private List<PartOutcome> send(
+    private List<PartOutcome> sendParts(
             List<Part> parts,
             PartWriteIds writeIds,
             BiFunction<Part, RequestId, OutgoingEntry> entries,
             RequestMemory memory,
             Deadline deadline) {
+        Function<Part, Long> encodeAndSend =
+                part -> sendPart(part, entries.apply(part, writeIds.of(part)), deadline);
         // Each part retains the memory, because parts in flight outlive an abandoned request.
         List<Result<Long>> results =
                 groups.inParallel(
-                        parts,
-                        part ->
-                                memory.whileRetained(
-                                        () ->
-                                                send(
-                                                        part,
-                                                        entries.apply(part, writeIds.of(part)),
-                                                        deadline)));
+                        parts, part -> memory.whileRetained(() -> encodeAndSend.apply(part)));
         var outcomes = new ArrayList<PartOutcome>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
             outcomes.add(
@@ -313,7 +312,7 @@ public final class WriteService {
         return outcomes;
     }
 
-    private long send(Part part, OutgoingEntry entry, Deadline deadline) {
+    private long sendPart(Part part, OutgoingEntry entry, Deadline deadline) {
         Duration attemptTimeout =
                 ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
         return groups.write(
@@ -341,10 +340,11 @@ public final class WriteService {
     }
 
     /**
-     * Runs before any group is written, so that two concurrent first inserts cannot fix different
-     * dimensions in different groups.
+     * Sets the dimension on the first insert, and checks it on later ones. Runs before any group is
+     * written, so that two concurrent first inserts cannot set different dimensions in different
+     * groups.
      */
-    private void fixDimension(CollectionImage collection, int dimension, Deadline deadline) {
+    private void setOrCheckDimension(CollectionImage collection, int dimension, Deadline deadline) {
         if (collection.dimension() == dimension) return;
         if (collection.dimension() != 0) {
             throw new LynseException(

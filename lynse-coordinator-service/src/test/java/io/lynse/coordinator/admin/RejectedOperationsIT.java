@@ -94,7 +94,7 @@ class RejectedOperationsIT {
     void rejectsRebuildFromACorruptPrimary() {
         sendAssignment(PRIMARY);
         sendAssignment(ACTIVE);
-        primary.dataIntegrity(DataIntegrity.DAMAGED);
+        primary.dataIntegrity(DataIntegrity.CORRUPT);
         assertConflict(
                 () -> replicaService().rebuild(SG0, ACTIVE, deadline()),
                 "has no intact data to rebuild from");

@@ -21,11 +21,11 @@ import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
 import io.lynse.coordinator.lease.LeaderCommands;
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.metadata.LaggingAuthority;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.OwnerController;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.StateFile;
 import io.lynse.coordinator.peer.CoordinatorKeys;
 import io.lynse.coordinator.peer.ForwardPolicy;
@@ -372,7 +372,7 @@ class CoordinatorsIT {
     /** The duplicate has the same id but its own cache file. */
     @Test
     void duplicateCoordinatorIdWarnsAndDoesNotBecomeLeader() {
-        var logger = (Logger) LoggerFactory.getLogger(LeaseController.class);
+        var logger = (Logger) LoggerFactory.getLogger(LeaseElector.class);
         var appender = new ListAppender<ILoggingEvent>();
         appender.list = new CopyOnWriteArrayList<>(); // the lease thread appends concurrently
         appender.start();
@@ -615,7 +615,7 @@ class CoordinatorsIT {
         @Bean(initMethod = "start")
         MonitorScheduler monitorScheduler(
                 MetadataAuthority authority,
-                LeaseController lease,
+                LeaseElector lease,
                 CoordinatorPeers peers,
                 ClusterHealth health,
                 CoordinatorSettings settings) {
@@ -643,13 +643,13 @@ class CoordinatorsIT {
         }
 
         @Bean
-        ClusterController clusterController(
+        ClusterStatusController clusterController(
                 CoordinatorSettings settings,
                 MetadataAuthority authority,
                 ClusterHealth health,
-                LeaseController lease) {
+                LeaseElector lease) {
             var noOwners =
-                    new OwnerController(
+                    new OwnerSupervisor(
                             authority::image,
                             List.of(),
                             List.of(),
@@ -658,7 +658,7 @@ class CoordinatorsIT {
                             },
                             Optional::empty,
                             Duration.ofDays(1));
-            return new ClusterController(settings, authority, health, lease, noOwners);
+            return new ClusterStatusController(settings, authority, health, lease, noOwners);
         }
 
         @Bean

@@ -87,7 +87,7 @@ class FailoverPolicyTest {
                                             new Epoch(6),
                                             new Lsn(41),
                                             false,
-                                            DataIntegrity.WHOLE,
+                                            DataIntegrity.INTACT,
                                             "its disk is full")),
                             unavailable(ProblemCode.PRIMARY_NOT_LEADING, "its disk is full")),
                     arguments(
@@ -456,7 +456,7 @@ class FailoverPolicyTest {
                         Epoch.NONE,
                         new LogReport(new Epoch(7), new Lsn(41), new Lsn(39), false),
                         true,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         false,
                         false,
                         "");
@@ -476,7 +476,7 @@ class FailoverPolicyTest {
                         Epoch.NONE,
                         new LogReport(new Epoch(7), new Lsn(41), Lsn.NONE, true),
                         false,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         false,
                         false,
                         "");
@@ -496,7 +496,7 @@ class FailoverPolicyTest {
                 new Epoch(epoch),
                 new Lsn(lsn),
                 false,
-                DataIntegrity.WHOLE,
+                DataIntegrity.INTACT,
                 "");
     }
 
@@ -507,7 +507,7 @@ class FailoverPolicyTest {
                 new Epoch(epoch),
                 new Lsn(lsn),
                 false,
-                DataIntegrity.WHOLE,
+                DataIntegrity.INTACT,
                 "it was restarted");
     }
 
@@ -519,7 +519,7 @@ class FailoverPolicyTest {
                 new Epoch(epoch - 1),
                 new Lsn(lsn),
                 false,
-                DataIntegrity.WHOLE,
+                DataIntegrity.INTACT,
                 "");
     }
 
@@ -530,7 +530,7 @@ class FailoverPolicyTest {
                 report.ledEpoch(),
                 report.lastLsn(),
                 report.lostPrimary(),
-                DataIntegrity.DAMAGED,
+                DataIntegrity.CORRUPT,
                 "a row was altered");
     }
 
@@ -541,7 +541,7 @@ class FailoverPolicyTest {
                 report.ledEpoch(),
                 report.lastLsn(),
                 report.lostPrimary(),
-                DataIntegrity.WHOLE,
+                DataIntegrity.INTACT,
                 "it lacks a collection");
     }
 
@@ -574,7 +574,7 @@ class FailoverPolicyTest {
                         new Lsn(41),
                         0,
                         0,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         Duration.ZERO,
                         false,
                         false,
@@ -616,7 +616,13 @@ class FailoverPolicyTest {
 
     private static CandidateReport withoutPrimary(long epoch, long lsn) {
         return new CandidateReport(
-                false, new Epoch(epoch), new Epoch(0), new Lsn(lsn), true, DataIntegrity.WHOLE, "");
+                false,
+                new Epoch(epoch),
+                new Epoch(0),
+                new Lsn(lsn),
+                true,
+                DataIntegrity.INTACT,
+                "");
     }
 
     private static CandidateReport following(long epoch, long lsn) {
@@ -626,7 +632,7 @@ class FailoverPolicyTest {
                 new Epoch(0),
                 new Lsn(lsn),
                 false,
-                DataIntegrity.WHOLE,
+                DataIntegrity.INTACT,
                 "");
     }
 

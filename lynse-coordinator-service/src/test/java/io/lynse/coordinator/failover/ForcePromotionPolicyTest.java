@@ -23,19 +23,19 @@ class ForcePromotionPolicyTest {
             List.of(
                     arguments(
                             "an intact member may be promoted",
-                            Map.of(A, DataIntegrity.WHOLE, B, DataIntegrity.WHOLE),
+                            Map.of(A, DataIntegrity.INTACT, B, DataIntegrity.INTACT),
                             ""),
                     arguments(
                             "a corrupt member may be promoted if it is the only one",
-                            Map.of(A, DataIntegrity.DAMAGED),
+                            Map.of(A, DataIntegrity.CORRUPT),
                             ""),
                     arguments(
                             "a corrupt member may be promoted if all are corrupt",
-                            Map.of(A, DataIntegrity.DAMAGED, B, DataIntegrity.DAMAGED),
+                            Map.of(A, DataIntegrity.CORRUPT, B, DataIntegrity.CORRUPT),
                             ""),
                     arguments(
                             "a corrupt member is rejected if another is intact",
-                            Map.of(A, DataIntegrity.DAMAGED, B, DataIntegrity.WHOLE),
+                            Map.of(A, DataIntegrity.CORRUPT, B, DataIntegrity.INTACT),
                             "the data of http://b:1 (node node-b) is intact; promote that member,"
                                     + " or stop it first if it is too far behind"),
                     arguments(

@@ -190,7 +190,7 @@ class GroupMonitorCoreTest {
                                 new Epoch(7),
                                 new Lsn(41),
                                 false,
-                                DataIntegrity.WHOLE,
+                                DataIntegrity.INTACT,
                                 true,
                                 ""));
         var next =
@@ -246,7 +246,7 @@ class GroupMonitorCoreTest {
                                 new Epoch(7),
                                 new Lsn(41),
                                 false,
-                                DataIntegrity.DAMAGED,
+                                DataIntegrity.CORRUPT,
                                 "row checksum mismatch"));
         var actions = new ArrayList<Action>();
         for (long at = 0; at <= 3000; at += 1000) {
@@ -475,7 +475,7 @@ class GroupMonitorCoreTest {
                         new Epoch(7),
                         new Lsn(41),
                         false,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         ""));
     }
 
@@ -492,13 +492,13 @@ class GroupMonitorCoreTest {
                         Epoch.NONE,
                         new Lsn(41),
                         true,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         ""));
     }
 
     private static CandidateReport connectedReport() {
         return new CandidateReport(
-                false, new Epoch(7), Epoch.NONE, new Lsn(41), false, DataIntegrity.WHOLE, "");
+                false, new Epoch(7), Epoch.NONE, new Lsn(41), false, DataIntegrity.INTACT, "");
     }
 
     private static Observation reported(String node, CandidateReport report) {

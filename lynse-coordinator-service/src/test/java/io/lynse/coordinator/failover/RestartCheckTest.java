@@ -77,7 +77,7 @@ class RestartCheckTest {
                                     B,
                                     corrupt(DataIntegrity.LOST, 0),
                                     C,
-                                    corrupt(DataIntegrity.DAMAGED, 41)),
+                                    corrupt(DataIntegrity.CORRUPT, 41)),
                             true),
                     arguments(
                             "a corrupt replica has committed more",
@@ -88,7 +88,7 @@ class RestartCheckTest {
                                     B,
                                     log(7, 41),
                                     C,
-                                    corrupt(DataIntegrity.DAMAGED, 42)),
+                                    corrupt(DataIntegrity.CORRUPT, 42)),
                             false),
                     arguments(
                             "a stale replica has committed more in this epoch",
@@ -145,13 +145,13 @@ class RestartCheckTest {
     private static CandidateReport log(long lastEpoch, long last) {
         return report(
                 new LogReport(new Epoch(lastEpoch), new Lsn(last), Lsn.NONE, true),
-                DataIntegrity.WHOLE);
+                DataIntegrity.INTACT);
     }
 
     private static CandidateReport committed(long lastEpoch, long lsn) {
         return report(
                 new LogReport(new Epoch(lastEpoch), new Lsn(lsn), new Lsn(lsn), true),
-                DataIntegrity.WHOLE);
+                DataIntegrity.INTACT);
     }
 
     private static CandidateReport corrupt(DataIntegrity integrity, long committed) {

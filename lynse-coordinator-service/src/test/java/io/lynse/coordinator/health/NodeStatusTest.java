@@ -141,7 +141,7 @@ class NodeStatusTest {
                         Lsn.NONE,
                         0,
                         0,
-                        DataIntegrity.WHOLE,
+                        DataIntegrity.INTACT,
                         Duration.ZERO,
                         false,
                         false,

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ReadFence;
-import io.lynse.coordinator.shardclient.ReadFence.Confirmation;
+import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -99,7 +99,7 @@ class GroupReadsTest {
                 Deadline.after(LONG),
                 (node, fence, deadline) -> {
                     boolean isA = node.address().uri().equals(A.uri());
-                    attempts.add((isA ? "a " : "b ") + fence.confirmation() + " " + fence.epoch());
+                    attempts.add((isA ? "a " : "b ") + fence.consistency() + " " + fence.epoch());
                     return (isA ? a : b).respond(fence);
                 });
     }
@@ -134,12 +134,12 @@ class GroupReadsTest {
                 .isInstanceOfSatisfying(
                         LynseException.class,
                         failure -> assertThat(failure.error()).isEqualTo(busy));
-        assertThat(attempts).containsExactly("a PRIMARY 1", "b PRIMARY 1");
+        assertThat(attempts).containsExactly("a DEFAULT 1", "b DEFAULT 1");
         attempts.clear();
         LynseError clientError = LynseError.invalid("ids", "external id 5 does not exist");
         assertThatThrownBy(() -> read(ReadContext.defaults(), _ -> fails(clientError), _ -> "b"))
                 .hasMessageContaining("external id 5");
-        assertThat(attempts).containsExactly("a PRIMARY 1");
+        assertThat(attempts).containsExactly("a DEFAULT 1");
     }
 
     @Test
@@ -175,9 +175,9 @@ class GroupReadsTest {
                                 _ -> "b"))
                 .isEqualTo("b");
         assertThat(attempts)
-                .startsWith("a ALL 1", "a ALL 1")
-                .endsWith("b ALL 2")
-                .doesNotContain("b ALL 1");
+                .startsWith("a STRONG 1", "a STRONG 1")
+                .endsWith("b STRONG 2")
+                .doesNotContain("b STRONG 1");
         assertThat(strong.unconfirmed()).isEmpty();
     }
 
@@ -199,7 +199,7 @@ class GroupReadsTest {
                 };
         Node promoted =
                 fence ->
-                        attempts.stream().filter("b PRIMARY 2"::equals).count() > 1
+                        attempts.stream().filter("b DEFAULT 2"::equals).count() > 1
                                 ? "b"
                                 : fails(UNAVAILABLE);
         assertThat(read(ReadContext.defaults(), hanging, promoted)).isEqualTo("b");
@@ -223,7 +223,10 @@ class GroupReadsTest {
         authority.failConfirmedReads();
         ReadContext context = ReadContext.defaults();
         Node follower =
-                fence -> fence.confirmation() == Confirmation.NONE ? "b" : fails(UNAVAILABLE);
+                fence ->
+                        fence.consistency() == ReadConsistency.UNCONFIRMED
+                                ? "b"
+                                : fails(UNAVAILABLE);
         assertThat(read(context, _ -> fails(UNAVAILABLE), follower)).isEqualTo("b");
         assertThat(context.unconfirmed().orElseThrow())
                 .startsWith("shard group sg0: the metadata owners have not responded for ");
@@ -240,6 +243,6 @@ class GroupReadsTest {
         ReadContext context = ReadContext.defaults();
         assertThat(read(context, _ -> fails(UNAVAILABLE), follower)).isEqualTo("b");
         assertThat(context.unconfirmed()).isEmpty();
-        assertThat(attempts).noneMatch(call -> call.contains("NONE"));
+        assertThat(attempts).noneMatch(call -> call.contains("UNCONFIRMED"));
     }
 }

@@ -84,7 +84,7 @@ class MirroredReadsTest {
                 List.of(SG0),
                 QUICK,
                 (node, fence, deadline) ->
-                        targets.add(node.address().uri() + " " + fence.confirmation()));
+                        targets.add(node.address().uri() + " " + fence.consistency()));
     }
 
     @Test
@@ -93,7 +93,7 @@ class MirroredReadsTest {
             offer();
             now.addAndGet(Duration.ofMillis(1).toNanos());
         }
-        assertThat(targets).hasSize(5).containsOnly(REPLICA.uri() + " NONE");
+        assertThat(targets).hasSize(5).containsOnly(REPLICA.uri() + " UNCONFIRMED");
     }
 
     @Test
@@ -125,7 +125,7 @@ class MirroredReadsTest {
         offerToBothWhileTheFirstIsCold();
         now.addAndGet(Duration.ofSeconds(20).toNanos());
         offer();
-        assertThat(targets).endsWith(REPLICA.uri() + " NONE");
+        assertThat(targets).endsWith(REPLICA.uri() + " UNCONFIRMED");
     }
 
     @Test

@@ -77,7 +77,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     private Fault fault = Fault.NONE;
     private final FakeMembership membership;
     private long largestCollection;
-    private DataIntegrity dataIntegrity = DataIntegrity.WHOLE;
+    private DataIntegrity dataIntegrity = DataIntegrity.INTACT;
     private IndexReport index = IndexReport.getDefaultInstance();
     private int indexRequestCount;
     private volatile RowsSender rowsSender = FakeShard::sendInOneChunk;

@@ -2,6 +2,7 @@ package io.lynse.engine.collection;
 
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
+import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.hnsw.IndexState;
@@ -63,6 +64,22 @@ public final class Collection implements AutoCloseable {
         this.commits = commits;
         this.index = index;
         this.verification = verification;
+    }
+
+    /** Creates an empty float32 collection that belongs to no catalog and has no HNSW index. */
+    public static Collection openScratch(
+            Path path, CollectionId id, int dimension, FlushScheduler flushScheduler) {
+        return open(
+                path,
+                id,
+                dimension,
+                ElementType.FLOAT32,
+                /* createdLsn= */ Lsn.NONE,
+                /* flushedLsn= */ Lsn.NONE,
+                flushScheduler,
+                /* requestedIndex= */ null,
+                new IndexScheduler(GraphBuilds.ofThisProcess()),
+                /* verifyOnOpenBytes= */ Long.MAX_VALUE);
     }
 
     /**
@@ -135,7 +152,7 @@ public final class Collection implements AutoCloseable {
         } catch (IOException | RuntimeException cause) {
             throw openFailure(path, reader, files, cause);
         } catch (InternalError unreadable) {
-            throw openFailure(path, reader, files, new MappedReadFailure(unreadable));
+            throw openFailure(path, reader, files, new MappedReadException(unreadable));
         } catch (Error cause) {
             // For example, out of memory. Release the files so that the next attempt can open them.
             closeQuietly(reader, new IOException(cause));

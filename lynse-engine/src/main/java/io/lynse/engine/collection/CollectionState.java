@@ -189,7 +189,7 @@ final class CollectionState implements FlushCycle.Owner {
         } catch (IOException | RuntimeException cause) {
             throw markFailed(cause);
         } catch (InternalError unreadable) {
-            throw markFailed(new MappedReadFailure(unreadable));
+            throw markFailed(new MappedReadException(unreadable));
         } catch (Error cause) {
             // For example, out of memory. The entry may be partially applied, so no checkpoint may
             // include these rows.
@@ -233,7 +233,7 @@ final class CollectionState implements FlushCycle.Owner {
         } catch (InternalError unreadable) {
             run(
                     () -> {
-                        throw new MappedReadFailure(unreadable);
+                        throw new MappedReadException(unreadable);
                     });
             return false;
         } catch (RuntimeException decodeFailure) { // Decoding corrupt data can throw any exception.
@@ -270,7 +270,7 @@ final class CollectionState implements FlushCycle.Owner {
         } catch (IOException | RuntimeException cause) {
             markFailed(cause);
         } catch (InternalError unreadable) {
-            markFailed(new MappedReadFailure(unreadable));
+            markFailed(new MappedReadException(unreadable));
         } catch (Error cause) {
             markFailed(cause);
             throw cause;
@@ -358,7 +358,7 @@ final class CollectionState implements FlushCycle.Owner {
     public void fail(Throwable cause) {
         markFailed(
                 cause instanceof InternalError unreadable
-                        ? new MappedReadFailure(unreadable)
+                        ? new MappedReadException(unreadable)
                         : cause);
     }
 

@@ -32,7 +32,7 @@ record CommitData(Lsn flushedLsn, RowCounts counts) {
                 TOMBSTONES, Long.toString(counts.tombstones()),
                 ROWS_EVER, Long.toString(counts.rowsEver()),
                 LARGEST_INT_ID, Long.toString(counts.largestIntId()),
-                HOLDS_TEXT_IDS, Boolean.toString(counts.holdsTextIds()),
+                HOLDS_TEXT_IDS, Boolean.toString(counts.everHadStringIds()),
                 LARGEST_STAMP, Long.toString(counts.largestStamp()));
     }
 

@@ -19,7 +19,7 @@ final class RowCounter {
         tombstones = counts.tombstones();
         rowsEver = counts.rowsEver();
         largestIntId = counts.largestIntId();
-        holdsTextIds = counts.holdsTextIds();
+        holdsTextIds = counts.everHadStringIds();
         largestStamp = counts.largestStamp();
     }
 

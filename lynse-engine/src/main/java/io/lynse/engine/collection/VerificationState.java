@@ -39,7 +39,7 @@ final class VerificationState {
         } catch (InternalError unreadable) {
             state.run(
                     () -> {
-                        throw new MappedReadFailure(unreadable);
+                        throw new MappedReadException(unreadable);
                     });
         }
     }

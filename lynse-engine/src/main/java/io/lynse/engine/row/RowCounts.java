@@ -6,7 +6,7 @@ package io.lynse.engine.row;
  * @param rows the number of stored rows, including tombstoned ones
  * @param rowsEver the number of rows ever inserted, including compacted ones
  * @param largestIntId the largest integer id ever stored, or -1 if none
- * @param holdsTextIds whether a string id was ever stored
+ * @param everHadStringIds whether a string id was ever stored
  * @param largestStamp the largest order stamp clock ever stored, or 0 if none
  */
 public record RowCounts(
@@ -14,7 +14,7 @@ public record RowCounts(
         long tombstones,
         long rowsEver,
         long largestIntId,
-        boolean holdsTextIds,
+        boolean everHadStringIds,
         long largestStamp) {
 
     public static final RowCounts NONE = new RowCounts(0, 0, 0, -1, false, 0);
@@ -34,8 +34,9 @@ public record RowCounts(
     }
 
     /**
-     * Returns the highest integer id in use, or -1 if there is none. Rows with string ids also use
-     * up a number. The next integer is always free.
+     * Returns a number that no stored integer id exceeds, or -1 for a new collection. It is at
+     * least the number of rows ever inserted minus 1, so rows with string ids also use up a number.
+     * The next integer is always free.
      */
     public long maxId() {
         return Math.max(largestIntId, rowsEver - 1);

@@ -8,10 +8,7 @@ import io.lynse.engine.collection.Collection;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
-import io.lynse.engine.index.hnsw.GraphBuilds;
-import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.model.CollectionId;
-import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
@@ -60,7 +57,7 @@ public final class StartupWarmUp implements AutoCloseable {
     static final int BATCHES = 20;
 
     private static final Logger log = LoggerFactory.getLogger(StartupWarmUp.class);
-    private static final int ROWS = 500;
+    private static final int ROWS_PER_BATCH = 500;
     private static final int DIMENSION = 64;
     private static final int FLUSH_ROWS = 2_000;
     private static final long MEMTABLE_BYTES = 32 << 20;
@@ -75,7 +72,7 @@ public final class StartupWarmUp implements AutoCloseable {
     private final BooleanSupplier isBusy;
     private final Runnable kernelWarmUp;
     private final Thread thread;
-    private long lastSampleNanos; // when spare CPU was last observed, or 0 if there was none
+    private long lastSpareCpuNanos; // when spare CPU was last observed, or 0 if there was none
     // Not an interrupt, which would close Lucene's files.
     private final CountDownLatch stop = new CountDownLatch(1);
 
@@ -133,9 +130,12 @@ public final class StartupWarmUp implements AutoCloseable {
                 delete(directory);
             }
             if (batches > 0) {
-                log.atInfo().addKeyValue("rows", batches * ROWS).log("write path warmed up");
+                log.atInfo()
+                        .addKeyValue("rows", batches * ROWS_PER_BATCH)
+                        .log("write path warmed up");
             }
-            if (batches == BATCHES && awaitSpareCpu() || awaitIdle()) kernelWarmUp.run();
+            boolean canWarmNow = batches == BATCHES && awaitSpareCpu();
+            if (canWarmNow || awaitIdle()) kernelWarmUp.run();
         } catch (IOException | RuntimeException failure) {
             log.atWarn().setCause(failure).log("warm-up failed; the first writes will be slower");
         }
@@ -154,17 +154,7 @@ public final class StartupWarmUp implements AutoCloseable {
                                 1,
                                 FlushObserver.NONE);
                 var collection =
-                        Collection.open(
-                                directory,
-                                COLLECTION,
-                                DIMENSION,
-                                ElementType.FLOAT32,
-                                Lsn.NONE,
-                                Lsn.NONE,
-                                flushes,
-                                null,
-                                new IndexScheduler(GraphBuilds.ofThisProcess()),
-                                Long.MAX_VALUE)) {
+                        Collection.openScratch(directory, COLLECTION, DIMENSION, flushes)) {
             RowBatch rows = rows();
             for (int batch = 0; batch < BATCHES; batch++) {
                 if (!shouldContinue.getAsBoolean()) return batch;
@@ -172,7 +162,7 @@ public final class StartupWarmUp implements AutoCloseable {
                         new RowBatch(
                                 WriteKind.ADD,
                                 rows.vectors(),
-                                Ids.range((long) batch * ROWS, ROWS),
+                                Ids.range((long) batch * ROWS_PER_BATCH, ROWS_PER_BATCH),
                                 rows.fields());
                 collection.write(new Lsn(batch + 1L), roundTrip(request), batch + 1L);
             }
@@ -201,9 +191,9 @@ public final class StartupWarmUp implements AutoCloseable {
 
     private static RowBatch rows() {
         var random = new Random(1);
-        var vectors = new float[ROWS][DIMENSION];
+        var vectors = new float[ROWS_PER_BATCH][DIMENSION];
         List<@Nullable Fields> fields = new ArrayList<>();
-        for (int row = 0; row < ROWS; row++) {
+        for (int row = 0; row < ROWS_PER_BATCH; row++) {
             for (int i = 0; i < DIMENSION; i++) vectors[row][i] = (float) random.nextGaussian();
             fields.add(
                     Fields.of(
@@ -227,15 +217,15 @@ public final class StartupWarmUp implements AutoCloseable {
         while (stop.getCount() > 0 && !isBusy.getAsBoolean()) {
             long now = System.nanoTime();
             // Too soon for a new load sample.
-            if (lastSampleNanos != 0
-                    && now - lastSampleNanos < TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
+            if (lastSpareCpuNanos != 0
+                    && now - lastSpareCpuNanos < TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS)) {
                 return true;
             }
             if (cpu.hasSpareCpu()) {
-                lastSampleNanos = now;
+                lastSpareCpuNanos = now;
                 return true;
             }
-            lastSampleNanos = 0;
+            lastSpareCpuNanos = 0;
             if (now >= end) return false;
             try {
                 if (stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) return false;

@@ -5,7 +5,7 @@ import io.lynse.engine.EngineSettings;
 import io.lynse.engine.TestEngine;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.storage.log.LogSettings;
-import io.lynse.testkit.disk.WatchedFileSystem;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,8 @@ final class CrashChild {
             @Nullable Phase phase,
             int nth) {
         var kill = new KillPoint(directory, phase, nth, this::context, () -> report("at " + phase));
-        Engine engine = TestEngine.open(settings(WatchedFileSystem.path(directory, kill)), log());
+        Engine engine =
+                TestEngine.open(settings(InterceptingFileSystem.path(directory, kill)), log());
         report("opened " + engine.lastLsn());
         History recovered = history.upTo(engine.lastLsn().value());
         NaiveEngine model = recovered.model(workload);

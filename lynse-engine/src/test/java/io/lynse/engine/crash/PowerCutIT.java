@@ -13,8 +13,8 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.testkit.disk.PowerFailureDisk;
-import io.lynse.testkit.disk.WatchedFileSystem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,7 +134,7 @@ class PowerCutIT {
         var disk =
                 new PowerFailureDisk(Files.createDirectory(temporary.resolve("limbo")), _ -> true);
         EngineSettings settings =
-                CrashChild.settings(WatchedFileSystem.path(temporary.resolve("node"), disk));
+                CrashChild.settings(InterceptingFileSystem.path(temporary.resolve("node"), disk));
         var log = new LogSettings(64 << 10, 16 << 10, 64 << 10, Duration.ofMillis(20));
         CollectionId idle;
         try (var engine = new TestEngine(settings, log, FlushObserver.NONE)) {
@@ -170,7 +170,7 @@ class PowerCutIT {
         var random = new Random(seed);
         Path home = Files.createTempDirectory(temporary, "life");
         var disk = new PowerFailureDisk(Files.createDirectory(home.resolve("limbo")), synced);
-        Path directory = WatchedFileSystem.path(home.resolve("node"), disk);
+        Path directory = InterceptingFileSystem.path(home.resolve("node"), disk);
         var workload = new Workload(seed);
         var ledger = new OperationLedger();
         for (int incarnation = 1; incarnation <= POWER_FAILURES; incarnation++) {

@@ -18,8 +18,8 @@ import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.DiskWatcher;
+import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.testkit.disk.PowerFailureDisk;
-import io.lynse.testkit.disk.WatchedFileSystem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,7 +64,7 @@ class SnapshotInstallCrashIT {
             old.add(same, Ids.range(0, 2), OLD);
             old.engine()
                     .storage()
-                    .markForRebuild(new RebuildMarker(DataIntegrity.DAMAGED, "for a test"));
+                    .markForRebuild(new RebuildMarker(DataIntegrity.CORRUPT, "for a test"));
         }
     }
 
@@ -109,7 +109,7 @@ class SnapshotInstallCrashIT {
                     return true;
                 };
         Path real = newDataDirectory();
-        try (Engine engine = Engine.open(settings(WatchedFileSystem.path(real, recorder)))) {
+        try (Engine engine = Engine.open(settings(InterceptingFileSystem.path(real, recorder)))) {
             synchronized (all) {
                 all.clear();
             }
@@ -144,7 +144,7 @@ class SnapshotInstallCrashIT {
         Path real = newDataDirectory();
         var disk = new PowerFailureDisk(real.resolveSibling("limbo"), _ -> true);
         String when = "power off before change " + changes + ", " + before;
-        try (Engine engine = Engine.open(settings(WatchedFileSystem.path(real, disk)))) {
+        try (Engine engine = Engine.open(settings(InterceptingFileSystem.path(real, disk)))) {
             disk.cutPowerAfter(changes);
             replace(engine, () -> {});
         } catch (UncheckedIOException | LynseException | StorageOpenException powerFailure) {

@@ -37,8 +37,8 @@ final class GzipRequest extends HttpServletRequestWrapper implements AutoCloseab
     private @Nullable GZIPInputStream decoder;
 
     /**
-     * Other values are ignored, because some clients send a character set such as {@code UTF-8} in
-     * this header.
+     * The content codings that are recognized. All except gzip get a 415. Other values are ignored,
+     * because some clients send a character set such as {@code UTF-8} in this header.
      */
     private static final Set<String> CONTENT_CODINGS =
             Set.of(

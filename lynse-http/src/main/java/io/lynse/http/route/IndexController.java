@@ -1,5 +1,6 @@
 package io.lynse.http.route;
 
+import io.lynse.error.LynseException;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.model.CollectionName;
@@ -34,21 +35,7 @@ final class IndexController {
         CollectionName name = body.collection();
         String requestedMode = body.textOrNull("index_mode");
         String text = requestedMode == null ? IndexMode.DEFAULT.text() : requestedMode;
-        IndexMode mode =
-                IndexMode.parse(text)
-                        .orElseThrow(
-                                () ->
-                                        RouteContext.invalid(
-                                                "index_mode",
-                                                "Invalid argument: "
-                                                        + (knownFamily(text)
-                                                                ? "unsupported index/metric"
-                                                                        + " combination '"
-                                                                        + text
-                                                                        + "'"
-                                                                : "unknown index type '"
-                                                                        + text
-                                                                        + "'")));
+        IndexMode mode = IndexMode.parse(text).orElseThrow(() -> invalidMode(text));
         IndexParameters parameters = IndexParameters.of(mode, requestedParameters(body));
         maintenance.setIndex(name, mode, parameters, deadline);
         context.audit("build_index", name);
@@ -69,6 +56,13 @@ final class IndexController {
         Map<String, @Nullable Object> parameters = body.objectOrNull("params");
         if (parameters != null) requested.putAll(parameters);
         return requested;
+    }
+
+    private static LynseException invalidMode(String text) {
+        String reason =
+                knownFamily(text) ? "unsupported index/metric combination" : "unknown index type";
+        return RouteContext.invalid(
+                "index_mode", "Invalid argument: " + reason + " '" + text + "'");
     }
 
     private static boolean knownFamily(String text) {

@@ -59,18 +59,8 @@ final class ReadController {
     Envelope queryVectors(
             JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
         CollectionName name = body.collection();
-        return Envelope.of(name)
-                .with(
-                        "result",
-                        triple(
-                                readRows(
-                                        name,
-                                        selection(body),
-                                        true,
-                                        true,
-                                        memory,
-                                        readContext,
-                                        deadline)));
+        Rows rows = readRows(name, selection(body), true, true, memory, readContext, deadline);
+        return Envelope.of(name).with("result", triple(rows));
     }
 
     private RowSelection selection(JsonObject body) {
@@ -113,18 +103,8 @@ final class ReadController {
         CollectionName name = body.collection();
         body.require("id");
         var selection = new RowSelection.ById(requestedIds(body));
-        return Envelope.of(name)
-                .with(
-                        "item",
-                        triple(
-                                readRows(
-                                        name,
-                                        selection,
-                                        true,
-                                        true,
-                                        memory,
-                                        readContext,
-                                        deadline)));
+        Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        return Envelope.of(name).with("item", triple(rows));
     }
 
     /** Parses {@code id}, which is one id or a list of ids. */
@@ -152,18 +132,8 @@ final class ReadController {
         var selection =
                 new RowSelection.Head(
                         context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
-        return Envelope.of(name)
-                .with(
-                        "head",
-                        triple(
-                                readRows(
-                                        name,
-                                        selection,
-                                        true,
-                                        true,
-                                        memory,
-                                        readContext,
-                                        deadline)));
+        Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        return Envelope.of(name).with("head", triple(rows));
     }
 
     @PostMapping("/tail")
@@ -173,18 +143,8 @@ final class ReadController {
         var selection =
                 new RowSelection.Tail(
                         context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
-        return Envelope.of(name)
-                .with(
-                        "tail",
-                        triple(
-                                readRows(
-                                        name,
-                                        selection,
-                                        true,
-                                        true,
-                                        memory,
-                                        readContext,
-                                        deadline)));
+        Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        return Envelope.of(name).with("tail", triple(rows));
     }
 
     @GetMapping("/head_binary")
@@ -200,14 +160,7 @@ final class ReadController {
                 new RowSelection.Head(
                         context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
-        ReadOptions.setUnconfirmedHeader(readContext, response);
-        ResponseLimit.countHeap(
-                memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
-        BinaryResponse.rows(
-                        rows,
-                        FastPathServlet.binaryOut(
-                                response, 64 + rows.size() * rows.vectors().rowBytes()))
-                .finish(response);
+        sendBinary(rows, memory, readContext, response);
     }
 
     @GetMapping("/tail_binary")
@@ -223,6 +176,12 @@ final class ReadController {
                 new RowSelection.Tail(
                         context.limits().topK("n", parameters.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
+        sendBinary(rows, memory, readContext, response);
+    }
+
+    private static void sendBinary(
+            Rows rows, RequestMemory memory, ReadContext readContext, HttpServletResponse response)
+            throws IOException {
         ReadOptions.setUnconfirmedHeader(readContext, response);
         ResponseLimit.countHeap(
                 memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());

@@ -74,21 +74,21 @@ public final class ChangeWire {
                             var primary,
                             var epoch,
                             var others,
-                            var floor) -> {
+                            var floorLsn) -> {
                 var promoted =
                         out.getPrimaryPromotedBuilder()
                                 .setGroup(group.value())
                                 .setPrimary(ImageWire.member(primary))
                                 .setEpoch(epoch.value());
-                promoted.setFloorLsn(floor.value());
+                promoted.setFloorLsn(floorLsn.value());
                 others.forEach(replica -> promoted.addOthers(ImageWire.replica(replica)));
             }
-            case MetadataRecord.ReplicaMarked(var group, var member, var state, var floor) ->
+            case MetadataRecord.ReplicaMarked(var group, var member, var state, var floorLsn) ->
                     out.getReplicaMarkedBuilder()
                             .setGroup(group.value())
                             .setMember(ImageWire.member(member))
                             .setState(ImageWire.state(state))
-                            .setFloorLsn(floor.value());
+                            .setFloorLsn(floorLsn.value());
             case MetadataRecord.LeaseChanged(var lease) ->
                     out.setLeaseChanged(ImageWire.lease(lease));
             case MetadataRecord.CoordinatorAnnounced(var coordinator) ->

@@ -183,7 +183,7 @@ public final class ImageWire {
                         .setPrimary(member(group.primary()))
                         .setEpoch(group.epoch().value())
                         .setVersion(group.version())
-                        .setFloorLsn(group.floor().value());
+                        .setFloorLsn(group.floorLsn().value());
         group.replicas().forEach(replica -> out.addReplicas(replica(replica)));
         return out.build();
     }

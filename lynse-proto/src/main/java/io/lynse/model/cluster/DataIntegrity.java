@@ -3,12 +3,12 @@ package io.lynse.model.cluster;
 /** The integrity of a member's local data, as far as the member knows. */
 public enum DataIntegrity {
     /** The data is intact: no corruption is known. */
-    WHOLE("whole"),
+    INTACT("whole"),
     /**
      * Some data is corrupt, but the log is intact. Entries can be appended and applied, and the
      * remaining data can be read.
      */
-    DAMAGED("damaged"),
+    CORRUPT("damaged"),
     /** The log or the catalog is corrupt. The member serves nothing. */
     LOST("lost"),
     /**
@@ -36,6 +36,6 @@ public enum DataIntegrity {
         for (DataIntegrity state : values()) {
             if (state.text.equals(text)) return state;
         }
-        return WHOLE;
+        return INTACT;
     }
 }

@@ -8,12 +8,16 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * The metadata fields of one row. The typed JSON values are stored as an LDBF1 object and decoded
- * only on demand. If a name occurs twice, the last value wins.
+ * The metadata fields of one row. The typed JSON values are stored as an LDBF1 object (LynseDB's
+ * binary field encoding; see docs/reference/http-api.md) and decoded only on demand. If a name
+ * occurs twice, the last value wins.
  */
 public final class Fields {
 
-    public static final Fields EMPTY = new Fields(new byte[4]);
+    /** The size of the pair count that starts an object. An empty object has nothing else. */
+    private static final int PAIR_COUNT_BYTES = Integer.BYTES;
+
+    public static final Fields EMPTY = new Fields(new byte[PAIR_COUNT_BYTES]);
 
     private final byte[] encoded;
 
@@ -38,7 +42,7 @@ public final class Fields {
      * or the disk.
      */
     public static Fields trusted(byte[] encoded) {
-        return encoded.length == 4 ? EMPTY : new Fields(encoded);
+        return encoded.length == PAIR_COUNT_BYTES ? EMPTY : new Fields(encoded);
     }
 
     /**
@@ -56,7 +60,7 @@ public final class Fields {
     }
 
     public boolean isEmpty() {
-        return encoded.length == 4;
+        return encoded.length == PAIR_COUNT_BYTES;
     }
 
     /** Returns the LDBF1 object. The array is shared and must not be modified. */

@@ -112,7 +112,7 @@ final class GrpcLifecycle implements SmartLifecycle {
             publishPort(started.port());
             log.atInfo().addKeyValue("port", started.port()).log("grpc listening");
         } catch (IOException bindFailure) {
-            throw new ShardStartupFailure(
+            throw new ShardStartupException(
                     "cannot listen on gRPC port "
                             + port
                             + " (HTTP port + 10000, or - 10000 above 55535): "

@@ -66,7 +66,7 @@ public final class ShardMain implements Callable<Integer> {
             started.accept(options.application(ShardNode.class, properties()).run());
             return 0;
         } catch (RuntimeException failed) {
-            System.err.println("lynse serve: " + ShardStartupFailure.explain(failed));
+            System.err.println("lynse serve: " + ShardStartupException.explain(failed));
             return 1;
         }
     }

@@ -96,7 +96,7 @@ public class ShardNode {
                                                     "assigned a new node id to a copied data"
                                                             + " directory"));
         } catch (DataDirectoryException unusable) {
-            throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
+            throw new ShardStartupException(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
@@ -108,7 +108,7 @@ public class ShardNode {
                     engine.nodeId(),
                     engine.quarantine() != null || engine.lastLsn().value() > 0);
         } catch (IOException unusable) {
-            throw new ShardStartupFailure(String.valueOf(unusable.getMessage()), unusable);
+            throw new ShardStartupException(String.valueOf(unusable.getMessage()), unusable);
         }
     }
 
@@ -128,7 +128,7 @@ public class ShardNode {
                     OwnerSettings.DEFAULT,
                     credentials.channels());
         } catch (IOException unusable) {
-            throw new ShardStartupFailure(
+            throw new ShardStartupException(
                     "cannot open the cluster metadata in "
                             + metadataDirectory
                             + ": "
@@ -136,7 +136,7 @@ public class ShardNode {
                     unusable);
         } catch (
                 RuntimeException corrupt) { // Ratis reports corrupt files with unchecked exceptions
-            throw new ShardStartupFailure(
+            throw new ShardStartupException(
                     "the cluster metadata in "
                             + metadataDirectory
                             + " is corrupt: "

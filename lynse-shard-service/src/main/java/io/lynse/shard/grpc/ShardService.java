@@ -140,26 +140,25 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void search(SearchRequest request, StreamObserver<SearchReply> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
-                    requireReadable(request.getFence());
-                    CollectionId collection = collection(request.getOptions().getCollectionId());
-                    float[] vector =
-                            Replies.decode("vector", () -> Wire.vector(request.getVector()));
-                    try (RequestMemory memory = memoryFactory.get()) {
-                        var hits =
-                                engine.search(
-                                        collection,
-                                        new Query(vector, options(request.getOptions())),
-                                        memory,
-                                        Deadlines.current());
-                        return SearchReply.newBuilder()
-                                .setHits(Wire.hits(hits))
-                                .setHoldsTextIds(holdsTextIds(collection))
-                                .build();
-                    }
-                });
+        Replies.respond(Replies.toleratingCancel(reply), () -> searchReply(request));
+    }
+
+    private SearchReply searchReply(SearchRequest request) {
+        requireReadable(request.getFence());
+        CollectionId collection = collection(request.getOptions().getCollectionId());
+        float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
+        try (RequestMemory memory = memoryFactory.get()) {
+            var hits =
+                    engine.search(
+                            collection,
+                            new Query(vector, options(request.getOptions())),
+                            memory,
+                            Deadlines.current());
+            return SearchReply.newBuilder()
+                    .setHits(Wire.hits(hits))
+                    .setHoldsTextIds(holdsTextIds(collection))
+                    .build();
+        }
     }
 
     @Override
@@ -207,23 +206,20 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     @Override
     public void readRows(ReadRowsRequest request, StreamObserver<Chunk> reply) {
         RequestMemory memory = memoryFactory.get();
-        new ChunkedReply(reply)
-                .send(
-                        executor,
+        new ChunkedReply(reply).send(executor, memory, () -> rowsReply(request, memory));
+    }
+
+    private BulkMessage rowsReply(ReadRowsRequest request, RequestMemory memory) {
+        requireReadable(request.getFence());
+        RowSelection selection = Replies.decode("which", () -> Wire.selection(request));
+        return Wire.rowsReply(
+                engine.read(
+                        collection(request.getCollectionId()),
+                        selection,
+                        !request.getWithoutVectors(),
+                        !request.getWithoutFields(),
                         memory,
-                        () -> {
-                            requireReadable(request.getFence());
-                            RowSelection selection =
-                                    Replies.decode("which", () -> Wire.selection(request));
-                            return Wire.rowsReply(
-                                    engine.read(
-                                            collection(request.getCollectionId()),
-                                            selection,
-                                            !request.getWithoutVectors(),
-                                            !request.getWithoutFields(),
-                                            memory,
-                                            Deadlines.current()));
-                        });
+                        Deadlines.current()));
     }
 
     @Override
@@ -243,48 +239,43 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void awaitIndex(AwaitIndexRequest request, StreamObserver<IndexReport> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
-                    requireReadable(request.getFence());
-                    CollectionId collection = collection(request.getCollectionId());
-                    Deadline wait =
-                            Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
-                    IndexState state =
-                            IndexBuildWaiter.await(engine.indexBuilt(collection), wait)
-                                    .orElseGet(() -> engine.indexState(collection));
-                    return IndexReport.newBuilder()
-                            .setBuilding(state.phase() == IndexState.Phase.BUILDING)
-                            .setFailed(state.phase() == IndexState.Phase.FAILED)
-                            .setState(state.text())
-                            .setProblem(state.problem() == null ? "" : state.problem().text())
-                            .build();
-                });
+        Replies.respond(Replies.toleratingCancel(reply), () -> awaitIndexReport(request));
+    }
+
+    private IndexReport awaitIndexReport(AwaitIndexRequest request) {
+        requireReadable(request.getFence());
+        CollectionId collection = collection(request.getCollectionId());
+        Deadline wait = Deadlines.current().atMost(Duration.ofMillis(request.getWaitMillis()));
+        IndexState state =
+                IndexBuildWaiter.await(engine.indexBuilt(collection), wait)
+                        .orElseGet(() -> engine.indexState(collection));
+        return IndexReport.newBuilder()
+                .setBuilding(state.phase() == IndexState.Phase.BUILDING)
+                .setFailed(state.phase() == IndexState.Phase.FAILED)
+                .setState(state.text())
+                .setProblem(state.problem() == null ? "" : state.problem().text())
+                .build();
     }
 
     @Override
     public void listCollections(
             ListCollectionsRequest request, StreamObserver<ListCollectionsReply> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
-                    requireReadable(request.getFence());
-                    LeaseEpoch lease = Fences.lease(request.getFence());
-                    if (lease != null) leases.awaitReadable(lease, Deadlines.current());
-                    Catalog catalog = engine.catalog();
-                    var out =
-                            ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
-                    for (CollectionInfo info : catalog.collections()) {
-                        var parameters = IndexWire.message(catalog.indexParameters(info.id()));
-                        stateUnlessDropped(info)
-                                .ifPresent(
-                                        state ->
-                                                out.addCollections(
-                                                        state.toBuilder()
-                                                                .setIndexParameters(parameters)));
-                    }
-                    return out.build();
-                });
+        Replies.respond(Replies.toleratingCancel(reply), () -> collectionsReply(request));
+    }
+
+    private ListCollectionsReply collectionsReply(ListCollectionsRequest request) {
+        requireReadable(request.getFence());
+        LeaseEpoch lease = Fences.lease(request.getFence());
+        if (lease != null) leases.awaitReadable(lease, Deadlines.current());
+        Catalog catalog = engine.catalog();
+        var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
+        for (CollectionInfo info : catalog.collections()) {
+            var parameters = IndexWire.message(catalog.indexParameters(info.id()));
+            stateUnlessDropped(info)
+                    .map(state -> state.toBuilder().setIndexParameters(parameters))
+                    .ifPresent(out::addCollections);
+        }
+        return out.build();
     }
 
     @Override
@@ -301,79 +292,72 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeReply> reply) {
-        Replies.respond(
-                Replies.toleratingCancel(reply),
-                () -> {
-                    var view =
-                            request.hasView()
-                                    ? Replies.decode("view", () -> ViewWire.view(request.getView()))
-                                    : null;
-                    LeaseEpoch lease =
-                            Replies.decode(
-                                    "lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
-                    // Record the lease before applying the view, because the resulting role may be
-                    // fenced by it. Ignore the lease of another cluster that once had a node at
-                    // this address.
-                    if (view == null
-                            || membership.state().persistent().mayBelongTo(view.clusterId())) {
-                        leases.observe(lease);
-                    }
-                    MemberDriver.ProbeResult viewResult =
-                            member.probe(view, request.getUri(), Deadlines.current());
-                    RuntimeState now = membership.state();
-                    MemberReport report = viewResult.report();
-                    Optional<String> rejection = viewResult.rejection();
-                    var assignment = now.persistent().assignment();
-                    var response =
-                            ProbeReply.newBuilder()
-                                    .setNodeId(now.self().value())
-                                    .setVersion(version)
-                                    .setClusterId(
-                                            assignment == null ? "" : assignment.view().clusterId())
-                                    .setGroup(
-                                            assignment == null
-                                                    ? ""
-                                                    : assignment.view().group().value())
-                                    .setSeenEpoch(now.persistent().seenEpoch().value())
-                                    .setLedEpoch(now.persistent().ledEpoch().value())
-                                    // A node cannot lead under a view that it rejected, whatever
-                                    // its role in its own cluster.
-                                    .setCanLead(report.leads() && rejection.isEmpty())
-                                    .setRole(report.role().text())
-                                    .setLastLsn(engine.lastLsn().value())
-                                    .setCommittedLsn(engine.appliedLsn().value())
-                                    .setLastEpoch(report.lastEpoch().value())
-                                    .setUnverified(report.unverified())
-                                    .setLargestStamp(engine.largestStamp())
-                                    .setLargestCollectionId(engine.largestCollectionId())
-                                    .setCopy(report.integrity().text())
-                                    .setTrouble(
-                                            Objects.requireNonNullElseGet(
-                                                    engine.quarantine(),
-                                                    () -> rejection.orElse(report.problem())))
-                                    .setPrimarySilentMillis(report.sincePrimaryContact().toMillis())
-                                    .setPrimaryRefuses(report.primaryRefusedConnection())
-                                    .setHandedOver(report.handedOver())
-                                    .setDraining(member.isDraining())
-                                    .setDiskSilentMillis(
-                                            engine.health().currentIoDuration().toMillis())
-                                    .setDiskFull(engine.health().isFull())
-                                    .setStaleCalls(staleEpochCounter.count());
-                    CatchUpProgress rebuild = member.rebuildProgress();
-                    if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
-                        response.setFiles(rebuildProgress(rebuild));
-                    }
-                    if (report.leads()) response.setCompared(checksumStatus(report));
-                    viewResult
-                            .unreached()
-                            .forEach(
-                                    (uri, reason) ->
-                                            response.addUnreached(
-                                                    Unreached.newBuilder()
-                                                            .setUri(uri)
-                                                            .setReason(reason)));
-                    return response.build();
-                });
+        Replies.respond(Replies.toleratingCancel(reply), () -> applyProbe(request));
+    }
+
+    private ProbeReply applyProbe(ProbeRequest request) {
+        var view =
+                request.hasView()
+                        ? Replies.decode("view", () -> ViewWire.view(request.getView()))
+                        : null;
+        LeaseEpoch lease =
+                Replies.decode("lease_epoch", () -> new LeaseEpoch(request.getLeaseEpoch()));
+        // Record the lease before applying the view, because the resulting role may be fenced by
+        // it. Ignore the lease of another cluster that once had a node at this address.
+        if (view == null || membership.state().persistent().mayBelongTo(view.clusterId())) {
+            leases.observe(lease);
+        }
+        return probeReply(member.probe(view, request.getUri(), Deadlines.current()));
+    }
+
+    private ProbeReply probeReply(MemberDriver.ProbeResult viewResult) {
+        RuntimeState now = membership.state();
+        MemberReport report = viewResult.report();
+        Optional<String> rejection = viewResult.rejection();
+        var assignment = now.persistent().assignment();
+        var response =
+                ProbeReply.newBuilder()
+                        .setNodeId(now.self().value())
+                        .setVersion(version)
+                        .setClusterId(assignment == null ? "" : assignment.view().clusterId())
+                        .setGroup(assignment == null ? "" : assignment.view().group().value())
+                        .setSeenEpoch(now.persistent().seenEpoch().value())
+                        .setLedEpoch(now.persistent().ledEpoch().value())
+                        // A node cannot lead under a view that it rejected, whatever its role in
+                        // its own cluster.
+                        .setCanLead(report.leads() && rejection.isEmpty())
+                        .setRole(report.role().text())
+                        .setLastLsn(engine.lastLsn().value())
+                        .setCommittedLsn(engine.appliedLsn().value())
+                        .setLastEpoch(report.lastEpoch().value())
+                        .setUnverified(report.unverified())
+                        .setLargestStamp(engine.largestStamp())
+                        .setLargestCollectionId(engine.largestCollectionId())
+                        .setCopy(report.integrity().text())
+                        .setTrouble(
+                                Objects.requireNonNullElseGet(
+                                        engine.quarantine(),
+                                        () -> rejection.orElse(report.problem())))
+                        .setPrimarySilentMillis(report.sincePrimaryContact().toMillis())
+                        .setPrimaryRefuses(report.primaryRefusedConnection())
+                        .setHandedOver(report.handedOver())
+                        .setDraining(member.isDraining())
+                        .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
+                        .setDiskFull(engine.health().isFull())
+                        .setStaleCalls(staleEpochCounter.count());
+        CatchUpProgress rebuild = member.rebuildProgress();
+        if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
+            response.setFiles(rebuildProgress(rebuild));
+        }
+        if (report.leads()) response.setCompared(checksumStatus(report));
+        viewResult
+                .unreached()
+                .forEach((uri, reason) -> response.addUnreached(unreached(uri, reason)));
+        return response.build();
+    }
+
+    private static Unreached unreached(String uri, String reason) {
+        return Unreached.newBuilder().setUri(uri).setReason(reason).build();
     }
 
     private static ComparedRows checksumStatus(MemberReport report) {

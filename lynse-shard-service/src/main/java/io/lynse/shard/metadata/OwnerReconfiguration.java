@@ -111,31 +111,27 @@ public final class OwnerReconfiguration {
             List<Owner> target,
             @Nullable LeaseEpoch lease,
             Deadline retryDeadline) {
+        Supplier<CompletableFuture<Progress>> retry =
+                () -> change(group, expected, target, lease, retryDeadline);
         return step(group, expected, target, lease)
-                .exceptionallyCompose(
-                        failure -> {
-                            Throwable cause =
-                                    failure instanceof CompletionException
-                                                    && failure.getCause() != null
-                                            ? failure.getCause()
-                                            : failure;
-                            if (isTransient(cause) && !retryDeadline.passed()) {
-                                return CompletableFuture.supplyAsync(
-                                                () ->
-                                                        change(
-                                                                group,
-                                                                expected,
-                                                                target,
-                                                                lease,
-                                                                retryDeadline),
-                                                RETRY_EXECUTOR)
-                                        .thenCompose(later -> later);
-                            }
-                            return CompletableFuture.failedFuture(
-                                    cause instanceof IOException
-                                            ? MetadataOwner.unavailable(String.valueOf(cause))
-                                            : cause);
-                        });
+                .exceptionallyCompose(failure -> retryOrFail(failure, retry, retryDeadline));
+    }
+
+    private static CompletableFuture<Progress> retryOrFail(
+            Throwable failure,
+            Supplier<CompletableFuture<Progress>> retry,
+            Deadline retryDeadline) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
+        if (isTransient(cause) && !retryDeadline.passed()) {
+            return CompletableFuture.supplyAsync(retry, RETRY_EXECUTOR).thenCompose(later -> later);
+        }
+        return CompletableFuture.failedFuture(
+                cause instanceof IOException
+                        ? MetadataOwner.unavailable(String.valueOf(cause))
+                        : cause);
     }
 
     private static boolean isTransient(Throwable failure) {
@@ -195,29 +191,34 @@ public final class OwnerReconfiguration {
         return requireCurrentLease(lease)
                 .thenComposeAsync(_ -> configure(group, current, step), Thread::startVirtualThread)
                 .thenComposeAsync(
-                        reply -> {
-                            RaftPeer leader =
-                                    reply.getNotLeaderException() == null
-                                            ? null
-                                            : reply.getNotLeaderException().getSuggestedLeader();
-                            if (leader != null) {
-                                return CompletableFuture.completedFuture(
-                                        Progress.redirect(
-                                                describe.get(), MetadataOwner.owner(leader)));
-                            }
-                            if (!reply.isSuccess()) {
-                                throw MetadataOwner.unavailable(
-                                        "could not change the metadata owners to "
-                                                + nodeIds(step)
-                                                + ": "
-                                                + reply.getException());
-                            }
-                            log.atInfo()
-                                    .addKeyValue("owners", nodeIds(step))
-                                    .log("metadata owners changed");
-                            return change(group, step, target, lease);
-                        },
+                        reply -> continueAfterStep(reply, group, step, target, lease),
                         Thread::startVirtualThread);
+    }
+
+    /** Runs the next step if this one succeeded, or redirects if another owner is the leader. */
+    private CompletableFuture<Progress> continueAfterStep(
+            RaftClientReply reply,
+            RaftGroupId group,
+            List<Owner> step,
+            List<Owner> target,
+            @Nullable LeaseEpoch lease) {
+        RaftPeer leader =
+                reply.getNotLeaderException() == null
+                        ? null
+                        : reply.getNotLeaderException().getSuggestedLeader();
+        if (leader != null) {
+            return CompletableFuture.completedFuture(
+                    Progress.redirect(describe.get(), MetadataOwner.owner(leader)));
+        }
+        if (!reply.isSuccess()) {
+            throw MetadataOwner.unavailable(
+                    "could not change the metadata owners to "
+                            + nodeIds(step)
+                            + ": "
+                            + reply.getException());
+        }
+        log.atInfo().addKeyValue("owners", nodeIds(step)).log("metadata owners changed");
+        return change(group, step, target, lease);
     }
 
     /**
@@ -227,23 +228,20 @@ public final class OwnerReconfiguration {
      */
     private CompletableFuture<Void> requireCurrentLease(@Nullable LeaseEpoch lease) {
         if (lease == null) return CompletableFuture.allOf(); // an already completed future
-        return confirmedImage
-                .get()
-                .thenAccept(
-                        current -> {
-                            LeaseEpoch currentLease =
-                                    current.image() == null
-                                            ? LeaseEpoch.NONE
-                                            : current.image().lease().epoch();
-                            if (currentLease.equals(lease)) return;
-                            throw new LynseException(
-                                    new LynseError.Conflict(
-                                            "lease "
-                                                    + lease
-                                                    + " was superseded by lease "
-                                                    + currentLease
-                                                    + ": another coordinator is the leader"));
-                        });
+        return confirmedImage.get().thenAccept(current -> checkLease(lease, current));
+    }
+
+    private static void checkLease(LeaseEpoch lease, ImageHistory.PositionedImage current) {
+        LeaseEpoch currentLease =
+                current.image() == null ? LeaseEpoch.NONE : current.image().lease().epoch();
+        if (currentLease.equals(lease)) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "lease "
+                                + lease
+                                + " was superseded by lease "
+                                + currentLease
+                                + ": another coordinator is the leader"));
     }
 
     private Owner leader(RaftServer.Division division) {

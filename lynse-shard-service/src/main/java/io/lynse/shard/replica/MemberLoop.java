@@ -101,18 +101,18 @@ final class MemberLoop implements AutoCloseable {
     }
 
     private void run() {
-        long tickAt = nanos.getAsLong();
+        long tickAtNanos = nanos.getAsLong();
         while (!stopping) {
-            Runnable task = next(tickAt - nanos.getAsLong());
+            Runnable task = next(tickAtNanos - nanos.getAsLong());
             // Run all queued tasks before the tick, so that a delay of this thread cannot time out
             // a message that arrived in time.
             for (int left = queue.size(); task != null; task = left-- > 0 ? queue.poll() : null) {
                 runTask(task);
             }
             long now = nanos.getAsLong();
-            if (now - tickAt < 0) continue;
+            if (now - tickAtNanos < 0) continue;
             runTask(() -> member().on(new Event.Tick()));
-            tickAt = now + TICK_NANOS;
+            tickAtNanos = now + TICK_NANOS;
         }
     }
 

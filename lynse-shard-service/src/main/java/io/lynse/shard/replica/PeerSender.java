@@ -81,8 +81,8 @@ final class PeerSender implements AutoCloseable {
     private ReplicationPeers.@Nullable Connection connection;
     private long attempt;
     private long endedAttempt;
-    private long openedAt;
-    private long endedAt;
+    private long openedAtNanos;
+    private long endedAtNanos;
     private boolean reached; // the current connection has reached the member
     // Reconnects left after a stable connection broke; a refused one shows that the member is down.
     private int probesLeft;
@@ -109,7 +109,7 @@ final class PeerSender implements AutoCloseable {
         this.introduction = introduction;
         this.node = node;
         this.nanos = nanos;
-        this.openedAt = nanos.getAsLong() - RECONNECT_BACKOFF_NANOS;
+        this.openedAtNanos = nanos.getAsLong() - RECONNECT_BACKOFF_NANOS;
         this.thread = Thread.ofPlatform().daemon().name("lynse-to-" + to.uri()).start(this::run);
     }
 
@@ -169,8 +169,8 @@ final class PeerSender implements AutoCloseable {
         try {
             long now = nanos.getAsLong();
             boolean works =
-                    connection != null && reached && now - openedAt >= STABLE_CONNECTION_NANOS;
-            boolean idle = connection == null && now - endedAt >= RECENT_FAILURE_NANOS;
+                    connection != null && reached && now - openedAtNanos >= STABLE_CONNECTION_NANOS;
+            boolean idle = connection == null && now - endedAtNanos >= RECENT_FAILURE_NANOS;
             return works || idle ? "" : lastFailure;
         } finally {
             lock.unlock();
@@ -236,7 +236,7 @@ final class PeerSender implements AutoCloseable {
     private boolean hasWork() {
         if (connection == null
                 && needsConnection()
-                && nanos.getAsLong() - openedAt >= RECONNECT_BACKOFF_NANOS) {
+                && nanos.getAsLong() - openedAtNanos >= RECONNECT_BACKOFF_NANOS) {
             open();
         }
         return connection != null
@@ -260,7 +260,7 @@ final class PeerSender implements AutoCloseable {
         try {
             if (connection == null && needsConnection()) {
                 workAvailable.awaitNanos(
-                        Math.max(1, RECONNECT_BACKOFF_NANOS - (nanos.getAsLong() - openedAt)));
+                        Math.max(1, RECONNECT_BACKOFF_NANOS - (nanos.getAsLong() - openedAtNanos)));
             } else {
                 workAvailable.await();
             }
@@ -270,7 +270,7 @@ final class PeerSender implements AutoCloseable {
     }
 
     private void open() {
-        openedAt = nanos.getAsLong();
+        openedAtNanos = nanos.getAsLong();
         reached = false;
         if (probesLeft > 0) probesLeft--;
         long number = ++attempt;
@@ -308,10 +308,10 @@ final class PeerSender implements AutoCloseable {
         try {
             if (closed || number != attempt) return;
             endedAttempt = number;
-            endedAt = nanos.getAsLong();
+            endedAtNanos = nanos.getAsLong();
             if (refused) {
                 probesLeft = 0;
-            } else if (reached && endedAt - openedAt >= STABLE_CONNECTION_NANOS) {
+            } else if (reached && endedAtNanos - openedAtNanos >= STABLE_CONNECTION_NANOS) {
                 probesLeft = RECONNECT_PROBES;
             }
             connection = null;

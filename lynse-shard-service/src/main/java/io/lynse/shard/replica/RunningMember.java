@@ -136,14 +136,14 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                 status.role() == Role.REPLICA
                         && status.sincePrimaryContact().compareTo(PRIMARY_CONTACT_TIMEOUT) >= 0;
         String corruption =
-                status.integrity() != DataIntegrity.WHOLE
+                status.integrity() != DataIntegrity.INTACT
                         ? null
                         : storageState.corruptCollections();
         return corruption == null
                 ? status
                 : status.withMissingData(
                         corruption,
-                        mayHaveToTakeOver ? DataIntegrity.WHOLE : DataIntegrity.DAMAGED);
+                        mayHaveToTakeOver ? DataIntegrity.INTACT : DataIntegrity.CORRUPT);
     }
 
     /** Returns the members that this node cannot reach, as a map from address to reason. */
@@ -176,7 +176,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         if (follows) {
             on(
                     new Event.CorruptionDetected(
-                            DataIntegrity.DAMAGED, "an operator requested a rebuild"));
+                            DataIntegrity.CORRUPT, "an operator requested a rebuild"));
         }
         return follows;
     }
@@ -265,7 +265,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         String corruption = storageState.corruptCollections();
         if (corruption != null
                 && core.hasPrimaryContact(PRIMARY_CONTACT_TIMEOUT, nanos.getAsLong())) {
-            on(new Event.CorruptionDetected(DataIntegrity.DAMAGED, corruption));
+            on(new Event.CorruptionDetected(DataIntegrity.CORRUPT, corruption));
         }
     }
 

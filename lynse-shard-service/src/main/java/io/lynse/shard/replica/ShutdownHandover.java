@@ -30,19 +30,19 @@ final class ShutdownHandover {
 
     private final LongSupplier nanos;
     private volatile boolean begun;
-    private volatile long probedAt;
+    private volatile long probedAtNanos;
     private volatile long probeIntervalNanos;
 
     ShutdownHandover(LongSupplier nanos) {
         this.nanos = nanos;
-        probedAt = nanos.getAsLong();
+        probedAtNanos = nanos.getAsLong();
     }
 
     /** Records a probe from a coordinator. */
     void onProbe() {
         long now = nanos.getAsLong();
-        probeIntervalNanos = now - probedAt;
-        probedAt = now;
+        probeIntervalNanos = now - probedAtNanos;
+        probedAtNanos = now;
     }
 
     /**
@@ -58,7 +58,7 @@ final class ShutdownHandover {
     }
 
     private boolean isUnprobedFor(long durationNanos) {
-        return nanos.getAsLong() - probedAt >= durationNanos;
+        return nanos.getAsLong() - probedAtNanos >= durationNanos;
     }
 
     boolean begun() {
@@ -70,7 +70,7 @@ final class ShutdownHandover {
      * most {@code maxWait}.
      */
     void begin(BooleanSupplier isPrimary, Duration maxWait) {
-        probedAt = nanos.getAsLong(); // only the next probe can learn of the shutdown
+        probedAtNanos = nanos.getAsLong(); // only the next probe can learn of the shutdown
         // Use the interval measured so far, because the next one is shortened by the reset above.
         long timeoutNanos = probeTimeout(PROBE_TIMEOUT_NANOS_MIN);
         begun = true;

@@ -65,7 +65,7 @@ record UnassignedNode(LocalReplica storage, NodeMembership membership) {
                 Duration.ZERO,
                 false,
                 false,
-                lost ? DataIntegrity.LOST : DataIntegrity.WHOLE,
+                lost ? DataIntegrity.LOST : DataIntegrity.INTACT,
                 null,
                 Lsn.NONE,
                 lost ? String.valueOf(storage.quarantineReason()) : status.problem());

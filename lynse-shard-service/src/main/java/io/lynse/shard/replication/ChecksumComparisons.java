@@ -57,8 +57,8 @@ final class ChecksumComparisons {
     private @Nullable Divergence divergence;
     private Lsn agreed = Lsn.NONE;
     private Lsn appended = Lsn.NONE; // the last checksum entry of this epoch
-    private long appendedAt;
-    private long requestedAt;
+    private long appendedAtNanos;
+    private long requestedAtNanos;
 
     ChecksumComparisons(
             ReplicationSettings settings,
@@ -70,8 +70,8 @@ final class ChecksumComparisons {
         this.self = self;
         this.fence = fence;
         this.localChecksums = localChecksums;
-        appendedAt = now;
-        requestedAt = now;
+        appendedAtNanos = now;
+        requestedAtNanos = now;
     }
 
     /**
@@ -82,7 +82,7 @@ final class ChecksumComparisons {
      * @param last the end of the log
      */
     boolean isDue(Lsn committed, Lsn last, Collection<FollowerProgress> streams, long now) {
-        if (now - appendedAt < settings.checksumInterval().toNanos()
+        if (now - appendedAtNanos < settings.checksumInterval().toNanos()
                 || appended.compareTo(committed) > 0) {
             return false;
         }
@@ -100,7 +100,7 @@ final class ChecksumComparisons {
 
     void appended(Lsn entry, long now) {
         appended = entry;
-        appendedAt = now;
+        appendedAtNanos = now;
     }
 
     /**
@@ -127,7 +127,7 @@ final class ChecksumComparisons {
 
     /** Starts a comparison after the primary has computed its own checksum at the given LSN. */
     void begin(Lsn at, Collection<FollowerProgress> streams, long now, Effects out) {
-        requestedAt = now;
+        requestedAtNanos = now;
         if (at.compareTo(lsn) <= 0) return;
         // Conclude the previous comparison without the missing responses.
         if (!settled) reportDivergence(out);
@@ -140,8 +140,8 @@ final class ChecksumComparisons {
 
     /** Periodically repeats the request to members whose final response is outstanding. */
     void tick(Collection<FollowerProgress> streams, long now, Effects out) {
-        if (now - requestedAt < settings.retry().toNanos()) return;
-        requestedAt = now;
+        if (now - requestedAtNanos < settings.retry().toNanos()) return;
+        requestedAtNanos = now;
         sendRequests(streams, out);
     }
 

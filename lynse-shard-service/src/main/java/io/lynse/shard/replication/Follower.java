@@ -54,11 +54,11 @@ final class Follower {
     // The entry last requested with a Gap, and the frames of it received by then.
     private @Nullable Lsn missing;
     private int missingFrames;
-    private long gapRequestedAt;
+    private long gapRequestedAtNanos;
     private boolean refused; // a connection to the primary was refused after its last message
     private @Nullable Compare lastCompare; // the latest comparison request
     // When the follower last reported that the snapshot transfer is in progress.
-    private long progressReportedAt;
+    private long progressReportedAtNanos;
 
     /**
      * Responds to a {@link Hello} whose epoch has already been persisted.
@@ -134,7 +134,7 @@ final class Follower {
                     when number == stream
                             && (phase == Phase.REPORTED || phase == Phase.CORRUPT) -> {
                 phase = Phase.FETCHING_SNAPSHOT;
-                progressReportedAt = now;
+                progressReportedAtNanos = now;
                 out.add(new Effect.FetchSnapshot(primary, fence.epoch(), stream));
             }
             case Frame frame when frame.stream() == stream && phase == Phase.RUNNING ->
@@ -149,9 +149,9 @@ final class Follower {
             case Commit(_, long number, _)
                     when number == stream
                             && phase == Phase.FETCHING_SNAPSHOT
-                            && now - progressReportedAt
+                            && now - progressReportedAtNanos
                                     >= settings.snapshotTimeout().toNanos() / 4 -> {
-                progressReportedAt = now;
+                progressReportedAtNanos = now;
                 out.send(primary, new ReplicationMessage.Confirmed(fence, stream, NO_ROUND));
             }
             case ReplicationMessage.ReadGrant(_, long number, long round, Lsn committed)
@@ -317,12 +317,12 @@ final class Follower {
     private void requestMissingEntry(Lsn next, long now, Effects out) {
         if (next.equals(missing)
                 && framesReceived == missingFrames
-                && now - gapRequestedAt < settings.retry().toNanos()) {
+                && now - gapRequestedAtNanos < settings.retry().toNanos()) {
             return;
         }
         missing = next;
         missingFrames = framesReceived;
-        gapRequestedAt = now;
+        gapRequestedAtNanos = now;
         out.send(primary, new Gap(fence, stream, next));
     }
 

@@ -33,18 +33,20 @@ final class FollowerProgress {
     private Lsn durable = Lsn.NONE;
     private Lsn next = Lsn.NONE;
     private int frames;
-    private long streamActiveAt; // the last response on this stream, or the start of the stream
-    private long lastResponseAt; // the last message from the member, on any stream
+    // The last response on this stream, or the start of the stream.
+    private long streamActiveAtNanos;
+    private long lastResponseAtNanos; // the last message from the member, on any stream
     private boolean refused; // a connection was refused after the member's last message
-    private long lastProgressAt; // the last progress, or the time from which progress was expected
+    // The last progress, or the time from which progress was expected.
+    private long lastProgressAtNanos;
     private @Nullable Lsn shippedFrom; // the LSN from which the log was last sent on this stream
-    private long shippedAt;
+    private long shippedAtNanos;
 
     FollowerProgress(MemberImage member, long streamNumber, long now) {
         this.member = member;
         restart(streamNumber, now);
-        lastProgressAt = now;
-        lastResponseAt = now;
+        lastProgressAtNanos = now;
+        lastResponseAtNanos = now;
     }
 
     /**
@@ -58,7 +60,7 @@ final class FollowerProgress {
         frames = 0;
         next = Lsn.NONE;
         shippedFrom = null;
-        streamActiveAt = now;
+        streamActiveAtNanos = now;
     }
 
     MemberImage member() {
@@ -94,16 +96,16 @@ final class FollowerProgress {
         return accepted;
     }
 
-    long streamActiveAt() {
-        return streamActiveAt;
+    long streamActiveAtNanos() {
+        return streamActiveAtNanos;
     }
 
-    long lastResponseAt() {
-        return lastResponseAt;
+    long lastResponseAtNanos() {
+        return lastResponseAtNanos;
     }
 
-    long lastProgressAt() {
-        return lastProgressAt;
+    long lastProgressAtNanos() {
+        return lastProgressAtNanos;
     }
 
     /**
@@ -133,7 +135,7 @@ final class FollowerProgress {
         refused = true;
         if (phase != Phase.FETCHING_SNAPSHOT) return;
         phase = Phase.AWAITING_REPORT;
-        streamActiveAt = now;
+        streamActiveAtNanos = now;
     }
 
     void markCorrupt(long now) {
@@ -148,7 +150,7 @@ final class FollowerProgress {
 
     /** Starts the progress timeout for a member that had no outstanding entries until now. */
     void expectProgress(long now) {
-        lastProgressAt = now;
+        lastProgressAtNanos = now;
     }
 
     /**
@@ -158,15 +160,15 @@ final class FollowerProgress {
      *     not be sent again
      */
     boolean tryShip(Lsn from, long now, long retryNanos) {
-        if (from.equals(shippedFrom) && now - shippedAt < retryNanos) return false;
+        if (from.equals(shippedFrom) && now - shippedAtNanos < retryNanos) return false;
         shippedFrom = from;
-        shippedAt = now;
+        shippedAtNanos = now;
         return true;
     }
 
     void recordResponse(long now) {
-        streamActiveAt = now;
-        lastResponseAt = now;
+        streamActiveAtNanos = now;
+        lastResponseAtNanos = now;
         refused = false;
     }
 
@@ -181,7 +183,7 @@ final class FollowerProgress {
         if (advanced
                 || expectedNext.compareTo(next) > 0
                 || expectedNext.equals(next) && received > frames) {
-            lastProgressAt = now;
+            lastProgressAtNanos = now;
         }
         if (advanced) durable = upTo;
         if (expectedNext.compareTo(next) >= 0) {

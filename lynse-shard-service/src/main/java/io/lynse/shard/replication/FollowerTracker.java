@@ -106,7 +106,7 @@ final class FollowerTracker {
             boolean stalled =
                     stream.isRunning()
                             && stream.next().compareTo(end) <= 0
-                            && now - stream.lastProgressAt() >= settings.retry().toNanos();
+                            && now - stream.lastProgressAtNanos() >= settings.retry().toNanos();
             if (stalled) ship(stream, stream.next(), now, out);
         }
     }
@@ -127,7 +127,7 @@ final class FollowerTracker {
      * restart discards a partly received entry.
      */
     private boolean isUnresponsive(FollowerProgress stream, long now) {
-        long idleNanos = now - stream.streamActiveAt();
+        long idleNanos = now - stream.streamActiveAtNanos();
         return switch (stream.phase()) {
             case AWAITING_REPORT, CORRUPT -> idleNanos >= settings.retry().toNanos();
             case RUNNING -> idleNanos >= 2 * settings.replicationTimeout().toNanos();

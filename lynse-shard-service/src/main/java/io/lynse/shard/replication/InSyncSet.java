@@ -26,7 +26,16 @@ record InSyncSet(Set<MemberImage> members, long version, @Nullable Change propos
      *
      * @param active true to make the member active, false to make it stale
      */
-    record Change(MemberImage member, boolean active) {}
+    record Change(MemberImage member, boolean active) {
+
+        static Change add(MemberImage member) {
+            return new Change(member, true);
+        }
+
+        static Change remove(MemberImage member) {
+            return new Change(member, false);
+        }
+    }
 
     InSyncSet {
         members = Collections.unmodifiableSet(new LinkedHashSet<>(members));

@@ -14,8 +14,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Tracks the primary's in-sync set and proposes changes to the metadata (rules 2 and 10). The
- * initial set comes from the view that promoted the primary.
+ * Tracks the primary's in-sync set and proposes changes to the metadata (rules 2 and 10 of
+ * docs/internals/replication-model.md). The initial set comes from the view that promoted the
+ * primary.
  *
  * <p>Owned by one {@link Primary}.
  */
@@ -28,10 +29,10 @@ final class InSyncSetTracker {
 
     private int minActiveMembers; // from the latest view
     private InSyncSet inSyncSet;
-    private Lsn floor = Lsn.NONE; // sent with every MarkStale
-    private long requestedAt;
+    private Lsn floorLsn = Lsn.NONE; // sent with every MarkStale
+    private long lastRequestNanos;
     // The metadata's in-sync set may differ even though nothing was proposed.
-    private boolean readRequested;
+    private boolean metadataReadRequested;
     // The highest version in any view; a read in flight may still return an older one.
     private long highestViewVersion;
 
@@ -39,12 +40,15 @@ final class InSyncSetTracker {
             ReplicationSettings settings,
             Durability durability,
             MemberImage self,
-            ShardGroupImage promotion) {
+            ShardGroupImage promotion,
+            long nowNanos) {
         this.settings = settings;
         synchronous = durability.synchronous();
         minActiveMembers = durability.minActiveMembers();
         group = promotion.id();
         epoch = promotion.epoch();
+        // The monotonic clock can be negative, and a time in the future would block every tick.
+        lastRequestNanos = Math.min(0, nowNanos);
         inSyncSet =
                 new InSyncSet(
                         synchronous ? new LinkedHashSet<>(promotion.activeMembers()) : Set.of(self),
@@ -57,8 +61,8 @@ final class InSyncSetTracker {
     }
 
     /** Records an LSN that every in-sync member has on disk. */
-    void updateFloor(Lsn lsn) {
-        floor = lsn;
+    void updateFloorLsn(Lsn lsn) {
+        floorLsn = lsn;
     }
 
     int minActiveMembers() {
@@ -90,24 +94,24 @@ final class InSyncSetTracker {
      * Adds a replica to the in-sync set and proposes the change, in one step (rule 3). The caller
      * has checked that the replica is caught up.
      */
-    void proposeAdd(MemberImage member, long now, Effects out) {
-        proposeUnlessPending(new InSyncSet.Change(member, true), now, out);
+    void proposeAdd(MemberImage member, long nowNanos, Effects out) {
+        proposeUnlessPending(InSyncSet.Change.add(member), nowNanos, out);
     }
 
     /**
      * Proposes to remove a lagging member, if the minimum allows it. Commits wait for the member
      * until the proposal is known to be accepted.
      */
-    void proposeRemove(MemberImage lagging, long now, Effects out) {
-        if (canShrink()) proposeUnlessPending(new InSyncSet.Change(lagging, false), now, out);
+    void proposeRemove(MemberImage lagging, long nowNanos, Effects out) {
+        if (canShrink()) proposeUnlessPending(InSyncSet.Change.remove(lagging), nowNanos, out);
     }
 
     /**
      * Proposes to remove a member that needs a rebuild, even below the minimum. The member can
      * acknowledge nothing, so keeping it would not help.
      */
-    void proposeRemoveForRebuild(MemberImage member, long now, Effects out) {
-        proposeUnlessPending(new InSyncSet.Change(member, false), now, out);
+    void proposeRemoveForRebuild(MemberImage member, long nowNanos, Effects out) {
+        proposeUnlessPending(InSyncSet.Change.remove(member), nowNanos, out);
     }
 
     /**
@@ -117,7 +121,7 @@ final class InSyncSetTracker {
      *     proposals
      */
     boolean onGroupRead(ShardGroupImage latest) {
-        readRequested = false;
+        metadataReadRequested = false;
         // A proposal for this version may still be accepted, so it stays pending.
         if (latest.version() <= inSyncSet.version()) return false;
         inSyncSet =
@@ -136,7 +140,7 @@ final class InSyncSetTracker {
     }
 
     void requestRead() {
-        readRequested = true;
+        metadataReadRequested = true;
     }
 
     /**
@@ -144,29 +148,29 @@ final class InSyncSetTracker {
      *
      * @param lagging a lagging member to remove, or null
      */
-    void tick(@Nullable MemberImage lagging, long now, Effects out) {
-        if (now - requestedAt < settings.retry().toNanos()) return;
+    void tick(@Nullable MemberImage lagging, long nowNanos, Effects out) {
+        if (nowNanos - lastRequestNanos < settings.retry().toNanos()) return;
         if (lagging != null && canShrink()) {
-            propose(new InSyncSet.Change(lagging, false), now, out);
-        }
-        // The outcome is unknown, and only a higher version resolves it.
-        else if (inSyncSet.proposed() != null) {
-            propose(inSyncSet.proposed(), now, out);
-        } else if (readRequested || highestViewVersion > inSyncSet.version()) {
-            requestedAt = now;
+            propose(InSyncSet.Change.remove(lagging), nowNanos, out);
+        } else if (inSyncSet.proposed() != null) {
+            // The outcome is unknown, and only a higher version resolves it.
+            propose(inSyncSet.proposed(), nowNanos, out);
+        } else if (metadataReadRequested || highestViewVersion > inSyncSet.version()) {
+            lastRequestNanos = nowNanos;
             out.add(new Effect.ReadGroup());
         }
     }
 
-    private void proposeUnlessPending(InSyncSet.Change change, long now, Effects out) {
-        if (change.equals(inSyncSet.proposed()) && now - requestedAt < settings.retry().toNanos()) {
+    private void proposeUnlessPending(InSyncSet.Change change, long nowNanos, Effects out) {
+        if (change.equals(inSyncSet.proposed())
+                && nowNanos - lastRequestNanos < settings.retry().toNanos()) {
             return;
         }
-        propose(change, now, out);
+        propose(change, nowNanos, out);
     }
 
-    private void propose(InSyncSet.Change change, long now, Effects out) {
-        requestedAt = now;
+    private void propose(InSyncSet.Change change, long nowNanos, Effects out) {
+        lastRequestNanos = nowNanos;
         // A proposal is repeated while the metadata is unavailable, but logged only once.
         boolean changed = !change.equals(inSyncSet.proposed());
         inSyncSet = inSyncSet.withProposal(change);
@@ -180,7 +184,7 @@ final class InSyncSetTracker {
                                         change.member(),
                                         epoch,
                                         inSyncSet.version(),
-                                        floor)));
+                                        floorLsn)));
         if (changed) {
             out.add(
                     new Effect.LogMessage(

@@ -16,9 +16,9 @@ final class JoiningReplica {
 
     private final ReplicationSettings settings;
     private Lsn recentCommit; // the committed LSN at most one heartbeat interval ago
-    private long recentCommitAt;
+    private long recentCommitAtNanos;
     private @Nullable FollowerProgress stream;
-    private long waitStartedAt;
+    private long waitStartedAtNanos;
 
     /**
      * Creates the state for one epoch.
@@ -28,8 +28,8 @@ final class JoiningReplica {
     JoiningReplica(ReplicationSettings settings, Lsn inherited, long now) {
         this.settings = settings;
         recentCommit = inherited;
-        recentCommitAt = now;
-        waitStartedAt = now - settings.replicationTimeout().toNanos();
+        recentCommitAtNanos = now;
+        waitStartedAtNanos = now - settings.replicationTimeout().toNanos();
     }
 
     /**
@@ -38,13 +38,15 @@ final class JoiningReplica {
      * @return whether the wait ended, so that commits can advance
      */
     boolean tick(Lsn committed, long now) {
-        if (now - recentCommitAt >= settings.heartbeat().toNanos()) {
+        if (now - recentCommitAtNanos >= settings.heartbeat().toNanos()) {
             recentCommit = committed;
-            recentCommitAt = now;
+            recentCommitAtNanos = now;
         }
         // A slow replica stalls writes for at most one heartbeat interval. Attempts are one
         // replication timeout apart, so stalls take a small share of the time.
-        if (stream == null || now - waitStartedAt < settings.heartbeat().toNanos()) return false;
+        if (stream == null || now - waitStartedAtNanos < settings.heartbeat().toNanos()) {
+            return false;
+        }
         stream = null;
         return true;
     }
@@ -56,11 +58,11 @@ final class JoiningReplica {
     void maybeWaitFor(FollowerProgress candidate, long now) {
         if (stream != null
                 || candidate.durable().compareTo(recentCommit) < 0
-                || now - waitStartedAt < settings.replicationTimeout().toNanos()) {
+                || now - waitStartedAtNanos < settings.replicationTimeout().toNanos()) {
             return;
         }
         stream = candidate;
-        waitStartedAt = now;
+        waitStartedAtNanos = now;
     }
 
     /**

@@ -41,16 +41,16 @@ public final class MemberCore {
     private @Nullable Primary primary;
     private @Nullable Follower follower;
     private @Nullable String failure;
-    private DataIntegrity integrity = DataIntegrity.WHOLE;
+    private DataIntegrity integrity = DataIntegrity.INTACT;
     private String corruptionReason = "";
     private boolean verified; // this process has been the primary, or has caught up with a primary
     // The member was restarted, and no coordinator has probed it since.
     private boolean awaitsFirstView;
-    private long readConfirmationRequestedAt;
-    private long probedAt;
+    private long readConfirmationRequestedAtNanos;
+    private long probedAtNanos;
     // The last contact with the current primary; without contact, when this process started or
     // learned of the epoch.
-    private long lastPrimaryContactAt;
+    private long lastPrimaryContactAtNanos;
 
     /**
      * Creates a member from the state on its disk.
@@ -69,8 +69,8 @@ public final class MemberCore {
         this.log = new MemberLog(found, settings.deduplicationWindow());
         this.runtime = RuntimeState.started(self, stored);
         this.awaitsFirstView = stored.assignment() != null;
-        this.lastPrimaryContactAt = nanos;
-        this.probedAt = nanos;
+        this.lastPrimaryContactAtNanos = nanos;
+        this.probedAtNanos = nanos;
     }
 
     /**
@@ -113,12 +113,12 @@ public final class MemberCore {
             // entries received on it.
             case Event.SnapshotFetched fetched -> {
                 if (follower != null && follower.onSnapshotFetched(fetched, out)) {
-                    integrity = DataIntegrity.WHOLE;
+                    integrity = DataIntegrity.INTACT;
                     corruptionReason = "";
                 }
             }
             case Event.ChecksumComputed(Lsn lsn, Checksum sum) -> {
-                if (integrity != DataIntegrity.WHOLE) break;
+                if (integrity != DataIntegrity.INTACT) break;
                 checksums.add(lsn, sum);
                 if (primary != null) primary.onChecksumComputed(lsn, nanos, out);
                 if (follower != null) follower.onChecksumUpdated(lsn, out);
@@ -138,10 +138,10 @@ public final class MemberCore {
         }
         if (primary != null && primary.isOutvoted()) {
             markCorrupt(
-                    DataIntegrity.DAMAGED, "its checksum differs from that of the majority", out);
+                    DataIntegrity.CORRUPT, "its checksum differs from that of the majority", out);
         }
         MemberImage successor = primary == null ? null : primary.successor();
-        // The state is LOST, not DAMAGED. This node lacks acknowledged writes, so it must not be
+        // The state is LOST, not CORRUPT. This node lacks acknowledged writes, so it must not be
         // promoted even while the successor is down.
         if (successor != null) {
             markCorrupt(
@@ -160,7 +160,7 @@ public final class MemberCore {
      * the given duration.
      */
     public boolean hasPrimaryContact(Duration within, long nanos) {
-        return follower != null && nanos - lastPrimaryContactAt < within.toNanos();
+        return follower != null && nanos - lastPrimaryContactAtNanos < within.toNanos();
     }
 
     public MemberReport report(long nanos) {
@@ -174,7 +174,9 @@ public final class MemberCore {
                 log.last(),
                 log.applied(),
                 !verified,
-                primary != null ? Duration.ZERO : Duration.ofNanos(nanos - lastPrimaryContactAt),
+                primary != null
+                        ? Duration.ZERO
+                        : Duration.ofNanos(nanos - lastPrimaryContactAtNanos),
                 follower != null && follower.refused(),
                 primary != null && primary.isHandedOver(),
                 failure != null ? DataIntegrity.UNCERTAIN : integrity,
@@ -182,7 +184,7 @@ public final class MemberCore {
                 primary == null ? Lsn.NONE : primary.agreed(),
                 failure != null
                         ? failure
-                        : integrity != DataIntegrity.WHOLE
+                        : integrity != DataIntegrity.INTACT
                                 ? corruptionReason
                                 : membership.problem());
     }
@@ -296,7 +298,7 @@ public final class MemberCore {
                     && from.equals(follower.primary())
                     && follower.appliesToCurrentData(outvoted)) {
                 markCorrupt(
-                        DataIntegrity.DAMAGED,
+                        DataIntegrity.CORRUPT,
                         "its checksum differs from that of the majority at LSN " + outvoted.lsn(),
                         out);
             }
@@ -307,7 +309,7 @@ public final class MemberCore {
         } else if (follower != null
                 && epoch.equals(follower.epoch())
                 && from.equals(follower.primary())) {
-            lastPrimaryContactAt = nanos;
+            lastPrimaryContactAtNanos = nanos;
             follower.onMessage(message, nanos, out);
         }
     }
@@ -328,7 +330,7 @@ public final class MemberCore {
         }
         // An epoch has only one primary.
         if (primary != null && primary.epoch().equals(hello.epoch())) return;
-        lastPrimaryContactAt = nanos;
+        lastPrimaryContactAtNanos = nanos;
         if (hello.epoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
             advanceEpoch(hello.epoch(), "epoch " + hello.epoch() + " has begun", out);
         }
@@ -345,7 +347,7 @@ public final class MemberCore {
                             log,
                             checksums,
                             reads,
-                            integrity == DataIntegrity.WHOLE,
+                            integrity == DataIntegrity.INTACT,
                             out);
         }
     }
@@ -377,7 +379,7 @@ public final class MemberCore {
                         && read.consistency() == Event.Consistency.DEFAULT
                         && from.epoch().equals(read.fence().epoch())
                         && canConfirmReads(from, nanos)) {
-                    readConfirmationRequestedAt = nanos;
+                    readConfirmationRequestedAtNanos = nanos;
                     from.requestReadConfirmation(reads.add(read), out);
                 } else {
                     out.reply(read.request(), new RequestResult.Rejected(error));
@@ -393,7 +395,7 @@ public final class MemberCore {
     private boolean canConfirmReads(Follower from, long nanos) {
         return from.isRunning()
                 && !from.refused()
-                && nanos - lastPrimaryContactAt < settings.replicationTimeout().toNanos();
+                && nanos - lastPrimaryContactAtNanos < settings.replicationTimeout().toNanos();
     }
 
     /**
@@ -497,7 +499,7 @@ public final class MemberCore {
     private void adopt(RuntimeState next, GroupView view, long nanos, Effects out) {
         Epoch before = runtime.leadingEpoch();
         if (next.persistent().seenEpoch().compareTo(runtime.persistent().seenEpoch()) > 0) {
-            lastPrimaryContactAt = nanos;
+            lastPrimaryContactAtNanos = nanos;
         }
         out.add(new Effect.Persist(next.persistent()));
         if (next.leadingEpoch().equals(before)) {
@@ -530,7 +532,7 @@ public final class MemberCore {
                         nanos,
                         out);
         // The promotion was decided before the corruption was known.
-        if (integrity != DataIntegrity.WHOLE) primary.markCorrupt();
+        if (integrity != DataIntegrity.INTACT) primary.markCorrupt();
         out.add(
                 new Effect.LogMessage(
                         "became primary in epoch " + next.leadingEpoch() + " at LSN " + log.last(),
@@ -554,15 +556,15 @@ public final class MemberCore {
         reads.expire(nanos, out);
         long heartbeatNanos = settings.heartbeat().toNanos();
         if (follower != null
-                && nanos - lastPrimaryContactAt >= 2 * heartbeatNanos
-                && nanos - probedAt >= heartbeatNanos) {
-            probedAt = nanos;
+                && nanos - lastPrimaryContactAtNanos >= 2 * heartbeatNanos
+                && nanos - probedAtNanos >= heartbeatNanos) {
+            probedAtNanos = nanos;
             follower.probePrimary(out);
         }
         if (follower != null
                 && reads.hasUnconfirmed()
-                && nanos - readConfirmationRequestedAt >= settings.retry().toNanos()) {
-            readConfirmationRequestedAt = nanos;
+                && nanos - readConfirmationRequestedAtNanos >= settings.retry().toNanos()) {
+            readConfirmationRequestedAtNanos = nanos;
             follower.requestReadConfirmation(reads.round(), out);
         }
     }

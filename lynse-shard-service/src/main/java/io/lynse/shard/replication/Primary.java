@@ -52,7 +52,7 @@ final class Primary {
     private final ReplicaRepair repair;
 
     private Lsn committed;
-    private long heartbeatAt;
+    private long heartbeatAtNanos;
     private boolean handingOver;
     private long handOverUntil;
     private boolean outvoted;
@@ -79,13 +79,13 @@ final class Primary {
         inherited = log.last();
         committed = log.submitted();
         reads = new PrimaryReads(fence, inherited);
-        inSyncTracker = new InSyncSetTracker(settings, durability, self, promotion);
-        inSyncTracker.updateFloor(committed);
+        inSyncTracker = new InSyncSetTracker(settings, durability, self, promotion, now);
+        inSyncTracker.updateFloorLsn(committed);
         followers = new FollowerTracker(settings, self, fence);
         comparisons = new ChecksumComparisons(settings, self, fence, checksums, now);
         joining = new JoiningReplica(settings, inherited, now);
         repair = new ReplicaRepair(fence, log, followers, inSyncTracker, comparisons, promotion);
-        heartbeatAt = now;
+        heartbeatAtNanos = now;
         followers.updateMembers(promotion, now, out);
         maybeAdvanceCommit(out);
     }
@@ -315,8 +315,8 @@ final class Primary {
         if (handingOver && now - handOverUntil >= 0) handingOver = false;
         writes.expire(now, out);
         reads.expire(now, out);
-        boolean heartbeatDue = now - heartbeatAt >= settings.heartbeat().toNanos();
-        if (heartbeatDue) heartbeatAt = now;
+        boolean heartbeatDue = now - heartbeatAtNanos >= settings.heartbeat().toNanos();
+        if (heartbeatDue) heartbeatAtNanos = now;
         followers.tick(heartbeatDue, committed, log.first(), log.last(), now, out);
         if (joining.tick(committed, now)) maybeAdvanceCommit(out);
         maybeAppendChecksum(now, out);
@@ -413,7 +413,7 @@ final class Primary {
         commitLsn = joining.limitCommit(commitLsn);
         if (commitLsn.compareTo(committed) <= 0) return;
         committed = commitLsn;
-        inSyncTracker.updateFloor(committed);
+        inSyncTracker.updateFloorLsn(committed);
         if (log.submitUpTo(committed)) out.add(new Effect.Apply(committed));
         followers.announceCommit(committed, out);
     }
@@ -431,7 +431,8 @@ final class Primary {
             // the next read or write.
             if (stream.isRefused()
                     || isStalled(stream, now)
-                    || now - stream.streamActiveAt() >= settings.replicationTimeout().toNanos()) {
+                    || now - stream.streamActiveAtNanos()
+                            >= settings.replicationTimeout().toNanos()) {
                 continue;
             }
             if (stream.durable().compareTo(caughtUpLsn) < 0) {
@@ -462,7 +463,7 @@ final class Primary {
             }
             // A dead replica left in the in-sync set would keep a restarted primary waiting for it
             // as a witness.
-            if (now - stream.lastResponseAt()
+            if (now - stream.lastResponseAtNanos()
                     >= IDLE_TIMEOUTS * settings.replicationTimeout().toNanos()) {
                 return member;
             }
@@ -480,7 +481,7 @@ final class Primary {
             if (stream == null) continue;
             if (stream.isRefused()
                     || !stream.isRunning()
-                            && now - stream.lastProgressAt()
+                            && now - stream.lastProgressAtNanos()
                                     >= settings.replicationTimeout().toNanos()) {
                 return member;
             }
@@ -505,6 +506,6 @@ final class Primary {
      */
     private boolean isStalled(FollowerProgress stream, long now) {
         return !stream.durable().equals(log.last())
-                && now - stream.lastProgressAt() >= settings.replicationTimeout().toNanos();
+                && now - stream.lastProgressAtNanos() >= settings.replicationTimeout().toNanos();
     }
 }

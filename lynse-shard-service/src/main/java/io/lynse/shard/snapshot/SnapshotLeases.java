@@ -40,7 +40,7 @@ public final class SnapshotLeases implements AutoCloseable {
         private final String id = UUID.randomUUID().toString();
         private final NodeId receiver;
         private final SnapshotLease checkpoint;
-        private volatile long usedAt;
+        private volatile long usedAtNanos;
 
         private Lease(NodeId receiver, SnapshotLease checkpoint) {
             this.receiver = receiver;
@@ -139,14 +139,14 @@ public final class SnapshotLeases implements AutoCloseable {
         long now = clock.getAsLong();
         for (Lease each : leases.values()) {
             if (each.checkpoint.hasEnded()
-                    || now - each.usedAt > settings.leaseTimeout().toNanos()) {
+                    || now - each.usedAtNanos > settings.leaseTimeout().toNanos()) {
                 remove(each);
             }
         }
     }
 
     private Lease touch(Lease lease) {
-        lease.usedAt = clock.getAsLong();
+        lease.usedAtNanos = clock.getAsLong();
         return lease;
     }
 

@@ -106,7 +106,7 @@ class CorruptNodeIT {
                             corrupt.toString(),
                             "is corrupt",
                             "restore " + directory,
-                            "empty directory");
+                            "keep the node running");
             for (String path : List.of("/search", "/add", "/list_databases", "/show_collections")) {
                 ApiResponse rejected =
                         path.equals("/list_databases")

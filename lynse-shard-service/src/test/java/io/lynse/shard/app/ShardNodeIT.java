@@ -209,7 +209,7 @@ class ShardNodeIT {
         try (var node = RunningNode.start(directory)) {
             assertThat(node.get("/readyz").status()).isEqualTo(200);
             Throwable failed = catchThrowable(() -> RunningNode.start(directory));
-            assertThat(ShardStartupFailure.explain(failed))
+            assertThat(ShardStartupException.explain(failed))
                     .contains(directory.toString())
                     .contains("in use")
                     .doesNotContain("\n");
@@ -220,7 +220,7 @@ class ShardNodeIT {
     void reportsDataDirectoryThatIsAFile() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Throwable failed = catchThrowable(() -> RunningNode.start(file));
-        assertThat(ShardStartupFailure.explain(failed))
+        assertThat(ShardStartupException.explain(failed))
                 .contains(file.toString())
                 .doesNotContain("\n");
     }
@@ -235,7 +235,7 @@ class ShardNodeIT {
                                             directory,
                                             Map.of("server.port", occupied.getLocalPort()),
                                             null));
-            assertThat(ShardStartupFailure.explain(failed))
+            assertThat(ShardStartupException.explain(failed))
                     .contains("port " + occupied.getLocalPort() + " (HTTP)")
                     .contains("--port");
         }
@@ -251,7 +251,7 @@ class ShardNodeIT {
                                             directory,
                                             Map.of("lynse.grpc.port", occupied.getLocalPort()),
                                             null));
-            assertThat(ShardStartupFailure.explain(failed))
+            assertThat(ShardStartupException.explain(failed))
                     .contains("cannot listen on gRPC port " + occupied.getLocalPort())
                     .contains("--port");
         }
@@ -274,7 +274,7 @@ class ShardNodeIT {
         assertThatThrownBy(() -> RunningNode.start(directory))
                 .satisfies(
                         failed ->
-                                assertThat(ShardStartupFailure.explain(failed))
+                                assertThat(ShardStartupException.explain(failed))
                                         .contains(file.toString()));
     }
 

@@ -166,13 +166,13 @@ class CorruptCollectionTest {
         assertThat(engine.storage().rebuildMarker())
                 .as("the replica may have to take over")
                 .isNull();
-        assertThat(member.report().integrity()).isEqualTo(DataIntegrity.WHOLE);
+        assertThat(member.report().integrity()).isEqualTo(DataIntegrity.INTACT);
         assertThat(member.report().problem()).contains("db/c");
         member.onMessage(OTHER, new Hello(new Fence(GROUP, E1), 1, self()));
         runCollectionCheck();
         assertThat(engine.storage().rebuildMarker())
                 .extracting(RebuildMarker::state)
-                .isEqualTo(DataIntegrity.DAMAGED);
+                .isEqualTo(DataIntegrity.CORRUPT);
     }
 
     /** The new primary may fail before it ever contacts this node. */
@@ -187,7 +187,7 @@ class CorruptCollectionTest {
         runCollectionCheck();
         assertThat(engine.storage().rebuildMarker())
                 .extracting(RebuildMarker::state)
-                .isEqualTo(DataIntegrity.DAMAGED);
+                .isEqualTo(DataIntegrity.CORRUPT);
     }
 
     /**
@@ -199,7 +199,7 @@ class CorruptCollectionTest {
     }
 
     private void assertReportsCorruptionAndKeepsData() {
-        assertThat(member.report().integrity()).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(member.report().integrity()).isEqualTo(DataIntegrity.CORRUPT);
         assertThat(member.report().problem()).contains("db/c");
         assertThat(engine.storage().rebuildMarker()).isNull();
     }

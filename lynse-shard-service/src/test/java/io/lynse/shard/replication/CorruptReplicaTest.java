@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class CorruptReplicaTest extends MemberCoreFixture {
 
     private static final Event DAMAGED =
-            new Event.CorruptionDetected(DataIntegrity.DAMAGED, "a row was altered");
+            new Event.CorruptionDetected(DataIntegrity.CORRUPT, "a row was altered");
     private static final Event LOST =
             new Event.CorruptionDetected(DataIntegrity.LOST, "the log is damaged");
 
@@ -40,9 +40,9 @@ class CorruptReplicaTest extends MemberCoreFixture {
         MemberCore b = follower();
         assertThat(on(b, DAMAGED))
                 .containsExactly(
-                        new Effect.MarkForRebuild(DataIntegrity.DAMAGED, "a row was altered"),
+                        new Effect.MarkForRebuild(DataIntegrity.CORRUPT, "a row was altered"),
                         new Effect.Send(A, new Corrupt(F1, 1)));
-        assertThat(b.report(now).integrity()).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(b.report(now).integrity()).isEqualTo(DataIntegrity.CORRUPT);
         assertThat(b.report(now).problem()).isEqualTo("a row was altered");
     }
 
@@ -60,7 +60,7 @@ class CorruptReplicaTest extends MemberCoreFixture {
                 .containsExactly(
                         new Effect.InstallSnapshot(E1, 2),
                         new Effect.Send(A, new Report(F1, 2, EpochHistory.EMPTY, Lsn.NONE)));
-        assertThat(b.report(now).integrity()).isEqualTo(DataIntegrity.WHOLE);
+        assertThat(b.report(now).integrity()).isEqualTo(DataIntegrity.INTACT);
     }
 
     @Test
@@ -172,11 +172,11 @@ class CorruptReplicaTest extends MemberCoreFixture {
         MemberCore a = primary(ReplicaState.STALE);
         assertThat(on(a, DAMAGED))
                 .containsExactly(
-                        new Effect.MarkForRebuild(DataIntegrity.DAMAGED, "a row was altered"));
+                        new Effect.MarkForRebuild(DataIntegrity.CORRUPT, "a row was altered"));
         assertThat(on(a, write(1, W))).anyMatch(effect -> effect instanceof Effect.Append);
         assertThat(on(a, from(B, new Corrupt(F1, 1)))).isEmpty();
         assertThat(a.report(now).leads()).isTrue();
-        assertThat(a.report(now).integrity()).isEqualTo(DataIntegrity.DAMAGED);
+        assertThat(a.report(now).integrity()).isEqualTo(DataIntegrity.CORRUPT);
     }
 
     @Test

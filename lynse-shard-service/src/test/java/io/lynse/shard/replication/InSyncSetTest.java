@@ -25,25 +25,25 @@ class InSyncSetTest {
 
     @Test
     void addsMemberBeforeMetadataResponds() {
-        assertThat(ALONE.withProposal(new InSyncSet.Change(B, true)).contains(B)).isTrue();
+        assertThat(ALONE.withProposal(InSyncSet.Change.add(B)).contains(B)).isTrue();
     }
 
     @Test
     void keepsMemberUntilMetadataConfirmsRemoval() {
-        assertThat(BOTH.withProposal(new InSyncSet.Change(B, false)).contains(B)).isTrue();
+        assertThat(BOTH.withProposal(InSyncSet.Change.remove(B)).contains(B)).isTrue();
     }
 
     @Test
     void higherVersionResolvesPendingChange() {
         InSyncSet updated =
-                BOTH.withProposal(new InSyncSet.Change(B, false))
+                BOTH.withProposal(InSyncSet.Change.remove(B))
                         .withMetadata(group(8, ReplicaState.STALE));
         assertThat(updated).isEqualTo(new InSyncSet(Set.of(A), 8, null));
     }
 
     @Test
     void sameVersionLeavesChangePending() {
-        InSyncSet pending = ALONE.withProposal(new InSyncSet.Change(B, true));
+        InSyncSet pending = ALONE.withProposal(InSyncSet.Change.add(B));
         assertThat(pending.withMetadata(group(7, ReplicaState.STALE))).isEqualTo(pending);
     }
 

@@ -23,7 +23,7 @@ class InSyncSetTrackerTest {
     private static final MemberImage B = new MemberImage("http://b", new NodeId("b"));
 
     private final InSyncSetTracker tracker =
-            new InSyncSetTracker(ReplicationSettings.DEFAULT, Durability.DEFAULT, A, group(7));
+            new InSyncSetTracker(ReplicationSettings.DEFAULT, Durability.DEFAULT, A, group(7), 0);
     private final Effects out = new Effects();
 
     @Test
@@ -38,6 +38,16 @@ class InSyncSetTrackerTest {
                 .isTrue();
         tracker.tick(B, Duration.ofSeconds(11).toNanos(), out);
         assertThat(logMessageCount()).isEqualTo(2);
+    }
+
+    @Test
+    void proposesWhileTheClockIsNegative() {
+        long start = -Duration.ofHours(1).toNanos();
+        var negative =
+                new InSyncSetTracker(
+                        ReplicationSettings.DEFAULT, Durability.DEFAULT, A, group(7), start);
+        negative.tick(B, start + ReplicationSettings.DEFAULT.retry().toNanos(), out);
+        assertThat(out.all()).filteredOn(effect -> effect instanceof Effect.Propose).hasSize(1);
     }
 
     private long logMessageCount() {

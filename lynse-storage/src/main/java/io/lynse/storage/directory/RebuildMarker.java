@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * name on the first line and the reason on the following lines. The file is deleted when the data
  * is replaced.
  *
- * @param state either {@link DataIntegrity#DAMAGED} or {@link DataIntegrity#LOST}
+ * @param state either {@link DataIntegrity#CORRUPT} or {@link DataIntegrity#LOST}
  * @param reason a human-readable explanation
  */
 public record RebuildMarker(DataIntegrity state, String reason) {
@@ -20,7 +20,7 @@ public record RebuildMarker(DataIntegrity state, String reason) {
     public static final String FILE = "given-up";
 
     public RebuildMarker {
-        if (state != DataIntegrity.DAMAGED && state != DataIntegrity.LOST) {
+        if (state != DataIntegrity.CORRUPT && state != DataIntegrity.LOST) {
             throw new IllegalArgumentException(
                     "cannot mark data for rebuild in state " + state.text());
         }
@@ -37,7 +37,7 @@ public record RebuildMarker(DataIntegrity state, String reason) {
                         : lines[1].strip();
         // If the state is unreadable, assume the worse one.
         return new RebuildMarker(
-                state == DataIntegrity.DAMAGED ? state : DataIntegrity.LOST, reason);
+                state == DataIntegrity.CORRUPT ? state : DataIntegrity.LOST, reason);
     }
 
     public void write(DataDirectory directory) {

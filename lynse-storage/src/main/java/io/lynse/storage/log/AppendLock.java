@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Epoch;
-import io.lynse.storage.log.Frame.EntryHeader;
+import io.lynse.storage.log.FrameHeader.EntryHeader;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Condition;
@@ -81,7 +81,7 @@ final class AppendLock {
     void put(EntryHeader entry, int index, boolean last, ByteBuffer payload) {
         lock.lock();
         try {
-            while (state.pending.bytes() + Frame.sizeFor(payload.remaining())
+            while (state.pending.bytes() + FrameHeader.sizeFor(payload.remaining())
                     > settings.pendingBytesMax()) {
                 thread.checkRunning();
                 thread.requestBufferSpace();

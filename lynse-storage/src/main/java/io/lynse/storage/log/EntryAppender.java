@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
-import io.lynse.storage.log.Frame.EntryHeader;
+import io.lynse.storage.log.FrameHeader.EntryHeader;
 
 import java.nio.ByteBuffer;
 

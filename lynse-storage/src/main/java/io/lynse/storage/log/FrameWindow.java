@@ -44,19 +44,24 @@ final class FrameWindow {
      * Returns the frame at {@code offset} after verifying its payload, or null if there is no valid
      * frame. {@link #payload} then returns its bytes.
      */
-    @Nullable Frame frameAt(int offset) throws IOException {
-        Frame frame = headerAt(offset);
-        if (frame == null || !load(offset, Frame.HEADER_BYTES + frame.payloadBytes())) return null;
-        return Frame.crc(bytes, offset - start + Frame.HEADER_BYTES, frame.payloadBytes())
+    @Nullable FrameHeader frameAt(int offset) throws IOException {
+        FrameHeader frame = headerAt(offset);
+        if (frame == null || !load(offset, FrameHeader.HEADER_BYTES + frame.payloadBytes())) {
+            return null;
+        }
+        return FrameHeader.crc(
+                                bytes,
+                                offset - start + FrameHeader.HEADER_BYTES,
+                                frame.payloadBytes())
                         == frame.payloadCrc()
                 ? frame
                 : null;
     }
 
     /** Returns the frame header at {@code offset}, or null if there is no valid header. */
-    @Nullable Frame headerAt(int offset) throws IOException {
-        return load(offset, Frame.HEADER_BYTES)
-                ? Frame.read(bytes, offset - start, segmentId)
+    @Nullable FrameHeader headerAt(int offset) throws IOException {
+        return load(offset, FrameHeader.HEADER_BYTES)
+                ? FrameHeader.read(bytes, offset - start, segmentId)
                 : null;
     }
 
@@ -64,8 +69,8 @@ final class FrameWindow {
      * Returns the payload of the frame at {@code offset}. The buffer is valid until the window
      * moves.
      */
-    ByteBuffer payload(int offset, Frame frame) {
-        return bytes.slice(offset - start + Frame.HEADER_BYTES, frame.payloadBytes());
+    ByteBuffer payload(int offset, FrameHeader frame) {
+        return bytes.slice(offset - start + FrameHeader.HEADER_BYTES, frame.payloadBytes());
     }
 
     /**
@@ -83,7 +88,7 @@ final class FrameWindow {
         start = offset;
         if (length > bytes.capacity()) {
             bytes =
-                    ByteBuffer.allocateDirect(Frame.sizeFor(Frame.PAYLOAD_BYTES_MAX))
+                    ByteBuffer.allocateDirect(FrameHeader.sizeFor(FrameHeader.PAYLOAD_BYTES_MAX))
                             .order(ByteOrder.LITTLE_ENDIAN)
                             .put(bytes.position(0))
                             .flip();

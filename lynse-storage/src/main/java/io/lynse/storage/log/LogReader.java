@@ -72,7 +72,7 @@ public final class LogReader implements AutoCloseable {
         }
         if (!hasCompleteEntry(lsn)) return null;
         ByteBuffer payload = null;
-        Frame frame;
+        FrameHeader frame;
         do {
             frame = peekFrame();
             // The entry was truncated concurrently.
@@ -88,7 +88,7 @@ public final class LogReader implements AutoCloseable {
             }
             consume(frame, payload);
         } while (!frame.last());
-        Frame.EntryHeader entry = frame.entry();
+        FrameHeader.EntryHeader entry = frame.entry();
         return new LogEntry(
                 new Lsn(entry.lsn()),
                 new Epoch(entry.epoch()),
@@ -102,11 +102,11 @@ public final class LogReader implements AutoCloseable {
      * {@link #next}.
      */
     public @Nullable LogFrame nextFrame() {
-        Frame frame = peekFrame();
+        FrameHeader frame = peekFrame();
         if (frame == null) return null;
         ByteBuffer payload = ByteBuffer.allocate(frame.payloadBytes());
         consume(frame, payload);
-        Frame.EntryHeader entry = frame.entry();
+        FrameHeader.EntryHeader entry = frame.entry();
         return new LogFrame(
                 new Lsn(entry.lsn()),
                 new Epoch(entry.epoch()),
@@ -122,7 +122,7 @@ public final class LogReader implements AutoCloseable {
      * Loads the next frame into the window without consuming it. Returns null at the end of the
      * log.
      */
-    private @Nullable Frame peekFrame() {
+    private @Nullable FrameHeader peekFrame() {
         try {
             return advance();
         } catch (IOException failure) {
@@ -135,7 +135,7 @@ public final class LogReader implements AutoCloseable {
     }
 
     /** Copies the payload of the current frame and advances past it. */
-    private void consume(Frame frame, ByteBuffer into) {
+    private void consume(FrameHeader frame, ByteBuffer into) {
         into.put(window.payload(offset, frame));
         offset += frame.size();
         lsn = frame.last() ? frame.entry().lsn() + 1 : frame.entry().lsn();
@@ -164,7 +164,7 @@ public final class LogReader implements AutoCloseable {
     }
 
     /** Seeks to the next frame to read and returns it, or returns null at the end of the log. */
-    private @Nullable Frame advance() throws IOException {
+    private @Nullable FrameHeader advance() throws IOException {
         while (true) {
             ReadableLog.Extent extent = log.extent(segment);
             if (extent.generation() != generation) {
@@ -172,7 +172,7 @@ public final class LogReader implements AutoCloseable {
             } else if (extent.dropped()) {
                 throw trimmed();
             } else if (offset < extent.end()) {
-                Frame frame = window.frameAt(offset);
+                FrameHeader frame = window.frameAt(offset);
                 if (frame != null && shouldSkip(frame)) {
                     offset += frame.size();
                 } else if (frame != null && frame.entry().lsn() == lsn && frame.index() == index) {
@@ -193,7 +193,7 @@ public final class LogReader implements AutoCloseable {
      * Returns whether to skip a frame: either a marker, or a frame between the indexed position and
      * the requested entry.
      */
-    private boolean shouldSkip(Frame frame) {
+    private boolean shouldSkip(FrameHeader frame) {
         return frame.isMarker() || frame.entry().lsn() < lsn;
     }
 

@@ -49,7 +49,7 @@ final class LogRecovery {
     private int index; // The index of its next frame.
     private long epoch;
     // The entry whose last frame has not been read yet.
-    private Frame.@Nullable EntryHeader openEntry;
+    private FrameHeader.@Nullable EntryHeader openEntry;
     private long openBytes;
     // The start of the open entry, or -1 if that segment was trimmed.
     private int startSegment = -1;
@@ -167,7 +167,7 @@ final class LogRecovery {
         for (int segmentIndex = 0; ; segmentIndex++) {
             Segment segment = segments.get(segmentIndex);
             window = new FrameWindow(source(segment), segment.header.id(), window);
-            for (Frame frame = window.frameAt(segment.end());
+            for (FrameHeader frame = window.frameAt(segment.end());
                     frame != null && isExpected(frame);
                     frame = window.frameAt(segment.end())) {
                 accept(frame, segmentIndex, segment);
@@ -179,8 +179,8 @@ final class LogRecovery {
         }
     }
 
-    private boolean isExpected(Frame frame) {
-        Frame.EntryHeader entry = frame.entry();
+    private boolean isExpected(FrameHeader frame) {
+        FrameHeader.EntryHeader entry = frame.entry();
         if (frame.isMarker()) return openEntry == null && index == 0 && entry.lsn() == lsn - 1;
         if (entry.lsn() != lsn || frame.index() != index || entry.epoch() < epoch) return false;
         if (index == 0) return frame.last() == (frame.payloadBytes() == entry.payloadBytes());
@@ -189,12 +189,12 @@ final class LogRecovery {
                 && frame.last() == (openBytes + frame.payloadBytes() == entry.payloadBytes());
     }
 
-    private void accept(Frame frame, int segmentIndex, Segment segment) {
+    private void accept(FrameHeader frame, int segmentIndex, Segment segment) {
         recordedDurable = Math.max(recordedDurable, frame.durable());
         int offset = segment.end();
         segment.add(frame);
         if (frame.isMarker()) return;
-        Frame.EntryHeader entry = frame.entry();
+        FrameHeader.EntryHeader entry = frame.entry();
         if (index == 0) {
             startSegment = segmentIndex;
             startOffset = offset;
@@ -223,9 +223,9 @@ final class LogRecovery {
             Segment segment = segments.get(i);
             var window = new FrameWindow(source(segment), segment.header.id(), null);
             for (int offset = segment.end();
-                    offset + Frame.HEADER_BYTES <= segment.header.capacity();
+                    offset + FrameHeader.HEADER_BYTES <= segment.header.capacity();
                     offset += 8) {
-                Frame frame = window.headerAt(offset);
+                FrameHeader frame = window.headerAt(offset);
                 if (frame == null) continue;
                 any = true;
                 recordedDurable = Math.max(recordedDurable, frame.durable());

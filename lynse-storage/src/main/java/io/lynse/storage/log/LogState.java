@@ -1,7 +1,7 @@
 package io.lynse.storage.log;
 
 import io.lynse.model.cluster.Lsn;
-import io.lynse.storage.log.Frame.EntryHeader;
+import io.lynse.storage.log.FrameHeader.EntryHeader;
 import io.lynse.storage.log.RetentionPolicy.SegmentBytes;
 
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ final class LogState {
 
     /** Appends a frame of the next entry. The payload is copied. */
     void put(EntryHeader entry, int index, boolean last, ByteBuffer payload) {
-        rollIfFull(Frame.sizeFor(payload.remaining()), entry.lsn(), index);
+        rollIfFull(FrameHeader.sizeFor(payload.remaining()), entry.lsn(), index);
         pending.add(active(), entry, index, last, durable, payload);
         recordedDurable = durable;
         if (last) {
@@ -105,10 +105,10 @@ final class LogState {
 
     /** Appends a marker frame that records the durable LSN. Allowed only between entries. */
     void putMarker() {
-        rollIfFull(Frame.HEADER_BYTES, lastLsn + 1, 0);
+        rollIfFull(FrameHeader.HEADER_BYTES, lastLsn + 1, 0);
         pending.add(
                 active(),
-                new EntryHeader(lastLsn, epochs.last(), Frame.MARKER_TYPE, 0, 0),
+                new EntryHeader(lastLsn, epochs.last(), FrameHeader.MARKER_TYPE, 0, 0),
                 0,
                 true,
                 durable,

@@ -48,7 +48,7 @@ final class PendingFrames {
      * collector, which does not see their size.
      */
     PendingFrames(LogSettings settings) {
-        runBytes = Frame.sizeFor(settings.frameBytesMax());
+        runBytes = FrameHeader.sizeFor(settings.frameBytesMax());
         freeMax = settings.pendingBytesMax() / runBytes + 1;
     }
 
@@ -64,28 +64,30 @@ final class PendingFrames {
     /** Appends a frame to the segment. Copies the payload without changing its position. */
     void add(
             Segment segment,
-            Frame.EntryHeader entry,
+            FrameHeader.EntryHeader entry,
             int index,
             boolean last,
             long durable,
             ByteBuffer payload) {
         int payloadBytes = payload.remaining();
-        int frameBytes = Frame.sizeFor(payloadBytes);
+        int frameBytes = FrameHeader.sizeFor(payloadBytes);
         Run run = runFor(segment, frameBytes);
         ByteBuffer out = run.bytes;
         int start = out.position();
-        out.put(start + Frame.HEADER_BYTES, payload, payload.position(), payloadBytes);
+        out.put(start + FrameHeader.HEADER_BYTES, payload, payload.position(), payloadBytes);
         var frame =
-                new Frame(
+                new FrameHeader(
                         entry,
                         index,
                         last,
                         durable,
                         payloadBytes,
-                        Frame.crc(out, start + Frame.HEADER_BYTES, payloadBytes));
+                        FrameHeader.crc(out, start + FrameHeader.HEADER_BYTES, payloadBytes));
         frame.write(out, start, segment.header.id());
         // Clear the padding, because buffers are reused.
-        for (int pad = start + Frame.HEADER_BYTES + payloadBytes; pad < start + frameBytes; pad++) {
+        for (int pad = start + FrameHeader.HEADER_BYTES + payloadBytes;
+                pad < start + frameBytes;
+                pad++) {
             out.put(pad, (byte) 0);
         }
         out.position(start + frameBytes);

@@ -56,7 +56,7 @@ final class Segment {
     }
 
     /** Records a frame that was appended. */
-    void add(Frame frame) {
+    void add(FrameHeader frame) {
         boolean first = frame.index() == 0 && !frame.isMarker();
         if (first && (indexed == 0 || end - indexOffsets[indexed - 1] >= INDEX_STEP)) {
             if (indexed == indexLsns.length) {

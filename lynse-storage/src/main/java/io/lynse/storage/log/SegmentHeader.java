@@ -26,7 +26,7 @@ import java.nio.charset.StandardCharsets;
  *    56    8  epoch of the last complete entry before the segment, or 0; preserves that epoch after a trim
  *    64   60  0
  *   124    4  CRC32C of bytes 0 to 123
- *   128       frames, see {@link Frame}
+ *   128       frames, see {@link FrameHeader}
  * </pre>
  */
 record SegmentHeader(
@@ -50,7 +50,7 @@ record SegmentHeader(
         ByteBuffer out = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         out.putLong(MAGIC).putInt(FORMAT).putInt(capacity).putLong(id).putLong(sequence);
         out.putLong(firstLsn).putInt(firstIndex).putInt(0).putLong(durable).putLong(epochBefore);
-        return out.putInt(BYTES - 4, Frame.crc(out, 0, BYTES - 4)).rewind();
+        return out.putInt(BYTES - 4, FrameHeader.crc(out, 0, BYTES - 4)).rewind();
     }
 
     /** Reads the header of a file. Returns null if it is incomplete or invalid. */
@@ -67,7 +67,7 @@ record SegmentHeader(
     static @Nullable SegmentHeader decode(ByteBuffer in) {
         if (in.getLong(0) != MAGIC
                 || in.getInt(8) != FORMAT
-                || in.getInt(BYTES - 4) != Frame.crc(in, 0, BYTES - 4)) {
+                || in.getInt(BYTES - 4) != FrameHeader.crc(in, 0, BYTES - 4)) {
             return null;
         }
         return new SegmentHeader(

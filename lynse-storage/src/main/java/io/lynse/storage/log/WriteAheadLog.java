@@ -21,13 +21,13 @@ import java.util.function.LongSupplier;
  *
  * <h2>Design</h2>
  *
- * {@link #append} assigns the LSN and encodes the entry as {@link Frame}s in memory, under one
- * lock. A dedicated {@link LogThread} performs all writes. When a caller waits in {@link #sync} or
- * enough bytes are pending, the thread takes all pending frames, writes them with one call per
- * segment, fsyncs once, and completes every waiter that is covered. Entries appended in the
- * meantime form the next group. More writers therefore produce larger groups, and no caller waits
- * for more than two fsyncs. Callers never write on their own thread, because interrupting a thread
- * closes the {@code FileChannel} that it is using.
+ * {@link #append} assigns the LSN and encodes the entry as frames in memory, under one lock. A
+ * dedicated {@link LogThread} performs all writes. When a caller waits in {@link #sync} or enough
+ * bytes are pending, the thread takes all pending frames, writes them with one call per segment,
+ * fsyncs once, and completes every waiter that is covered. Entries appended in the meantime form
+ * the next group. More writers therefore produce larger groups, and no caller waits for more than
+ * two fsyncs. Callers never write on their own thread, because interrupting a thread closes the
+ * {@code FileChannel} that it is using.
  *
  * <h2>Guarantees</h2>
  *
@@ -40,8 +40,8 @@ import java.util.function.LongSupplier;
  *       permanently. The only exception is a write to a full disk (see {@link GroupCommitWriter}).
  * </ul>
  *
- * {@link SegmentHeader}, {@link Frame} and {@link TruncationIntent} describe the file formats, and
- * {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is
+ * {@link SegmentHeader}, {@link FrameHeader} and {@link TruncationIntent} describe the file
+ * formats, and {@link SegmentFiles} the file names. {@link LogRecovery} explains how a torn tail is
  * distinguished from corruption.
  *
  * <h2>Costs</h2>

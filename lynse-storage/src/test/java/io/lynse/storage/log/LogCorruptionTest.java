@@ -69,7 +69,7 @@ class LogCorruptionTest {
         }
         disk.flip(
                 SegmentFiles.name(1),
-                SegmentHeader.BYTES + 2 * Frame.sizeFor(100) + Frame.HEADER_BYTES + 50,
+                SegmentHeader.BYTES + 2 * FrameHeader.sizeFor(100) + FrameHeader.HEADER_BYTES + 50,
                 1);
 
         assertThatThrownBy(() -> open(disk))
@@ -78,7 +78,7 @@ class LogCorruptionTest {
                         corruption -> {
                             assertThat(corruption.lsn()).isEqualTo(new Lsn(3));
                             assertThat(corruption.offset())
-                                    .isEqualTo(SegmentHeader.BYTES + 2L * Frame.sizeFor(100));
+                                    .isEqualTo(SegmentHeader.BYTES + 2L * FrameHeader.sizeFor(100));
                             assertThat(corruption.file()).isEqualTo("/log/0000000001.wal");
                         });
     }
@@ -92,7 +92,7 @@ class LogCorruptionTest {
             log.truncateFrom(new Lsn(2));
             append(log, 100);
         }
-        disk.flip(SegmentFiles.name(1), SegmentHeader.BYTES + Frame.sizeFor(100) + 50, 1);
+        disk.flip(SegmentFiles.name(1), SegmentHeader.BYTES + FrameHeader.sizeFor(100) + 50, 1);
         assertThatThrownBy(() -> open(disk)).isInstanceOf(LogCorruptedException.class);
     }
 
@@ -106,7 +106,8 @@ class LogCorruptionTest {
             for (int i = 0; i < 3; i++) append(log, 100);
         }
         FaultyDisk crashed = withoutMarker(disk, 6, 100);
-        crashed.flip(SegmentFiles.name(1), SegmentHeader.BYTES + 3 * Frame.sizeFor(100) + 10, 1);
+        crashed.flip(
+                SegmentFiles.name(1), SegmentHeader.BYTES + 3 * FrameHeader.sizeFor(100) + 10, 1);
 
         FaultyDisk killed;
         try (WriteAheadLog log = open(crashed)) {
@@ -158,16 +159,16 @@ class LogCorruptionTest {
 
     @Test
     void rejectsHeaderWithInvalidLength() {
-        var entry = new Frame.EntryHeader(1, 1, 1, 1, 5);
+        var entry = new FrameHeader.EntryHeader(1, 1, 1, 1, 5);
         ByteBuffer bytes = ByteBuffer.allocate(64).order(java.nio.ByteOrder.LITTLE_ENDIAN);
         // The header CRC is valid.
-        new Frame(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42);
-        assertThat(Frame.read(bytes, 0, 42)).isNull();
-        new Frame(entry, 0, true, 0, -1, 0).write(bytes, 0, 42);
-        assertThat(Frame.read(bytes, 0, 42)).isNull();
-        new Frame(entry, 0, true, 0, 5, 0).write(bytes, 0, 42);
-        assertThat(Frame.read(bytes, 0, 42)).isNotNull();
-        assertThat(Frame.read(bytes, 0, 43)).as("a frame of another segment").isNull();
+        new FrameHeader(entry, 0, true, 0, Integer.MAX_VALUE, 0).write(bytes, 0, 42);
+        assertThat(FrameHeader.read(bytes, 0, 42)).isNull();
+        new FrameHeader(entry, 0, true, 0, -1, 0).write(bytes, 0, 42);
+        assertThat(FrameHeader.read(bytes, 0, 42)).isNull();
+        new FrameHeader(entry, 0, true, 0, 5, 0).write(bytes, 0, 42);
+        assertThat(FrameHeader.read(bytes, 0, 42)).isNotNull();
+        assertThat(FrameHeader.read(bytes, 0, 43)).as("a frame of another segment").isNull();
     }
 
     /**
@@ -181,12 +182,12 @@ class LogCorruptionTest {
             append(log, 10);
             log.sync(new Lsn(1)).join();
             ByteBuffer forged = ByteBuffer.allocate(64).order(java.nio.ByteOrder.LITTLE_ENDIAN);
-            new Frame(new Frame.EntryHeader(9, 1, 1, 1, 0), 0, true, 9, 0, 0)
+            new FrameHeader(new FrameHeader.EntryHeader(9, 1, 1, 1, 0), 0, true, 9, 0, 0)
                     .write(forged, 0, 0x0123456789L);
             Lsn _ = log.append(new Epoch(1), 1, 1, forged);
         }
         FaultyDisk crashed = withoutMarker(disk, 2, 10, 64);
-        crashed.flip(SegmentFiles.name(1), SegmentHeader.BYTES + Frame.sizeFor(10) + 20, 1);
+        crashed.flip(SegmentFiles.name(1), SegmentHeader.BYTES + FrameHeader.sizeFor(10) + 20, 1);
         try (WriteAheadLog log = open(crashed)) {
             assertThat(log.lastLsn()).isEqualTo(new Lsn(1));
         }
@@ -215,9 +216,9 @@ class LogCorruptionTest {
         FaultyDisk crashed = disk.afterKill();
         int end = SegmentHeader.BYTES;
         for (int i = 0; i < entries; i++) {
-            end += Frame.sizeFor(payloadBytes[Math.min(i, payloadBytes.length - 1)]);
+            end += FrameHeader.sizeFor(payloadBytes[Math.min(i, payloadBytes.length - 1)]);
         }
-        for (int i = 0; i < Frame.HEADER_BYTES; i++) {
+        for (int i = 0; i < FrameHeader.HEADER_BYTES; i++) {
             byte current = crashed.bytes(SegmentFiles.name(1))[end + i];
             crashed.flip(SegmentFiles.name(1), end + i, current);
         }

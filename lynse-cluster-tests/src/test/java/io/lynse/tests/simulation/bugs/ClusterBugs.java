@@ -117,7 +117,7 @@ final class ClusterBugs {
             return new Decision.Accepted(
                     List.of(
                             new MetadataRecord.PrimaryPromoted(
-                                    id, candidate, next, others, group.floor())));
+                                    id, candidate, next, others, group.floorLsn())));
         }
     }
 

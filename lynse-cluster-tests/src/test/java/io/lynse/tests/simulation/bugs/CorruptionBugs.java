@@ -57,7 +57,7 @@ final class CorruptionBugs {
                     ? List.of(
                             event,
                             new Event.CorruptionDetected(
-                                    DataIntegrity.DAMAGED, "the primary has another state"))
+                                    DataIntegrity.CORRUPT, "the primary has another state"))
                     : List.of(event);
         }
     }
@@ -126,7 +126,7 @@ final class CorruptionBugs {
 
         @Override
         public DataIntegrity assumedIntegrity(DataIntegrity integrity, boolean isPrimary) {
-            return isPrimary == ofPrimaries ? DataIntegrity.WHOLE : integrity;
+            return isPrimary == ofPrimaries ? DataIntegrity.INTACT : integrity;
         }
     }
 }

@@ -198,13 +198,13 @@ final class CatalogCoordinator {
                 cluster.oracle.onIdAllocated(into, ids.intAt(0), address);
                 then.accept(ids.intAt(0));
             }
-            case IdBlock.Next.NeedsFloor() ->
+            case IdBlock.Next.NeedsFirstFreeId() ->
                     findIdFloor(
                             collection,
                             0,
                             new ArrayDeque<>(cluster.groups),
                             lowest -> {
-                                block.setFloor(lowest);
+                                block.setFirstFreeId(lowest);
                                 generateId(into, tries, then);
                             });
             case IdBlock.Next.NeedsAllocation(long count, long atLeast) ->

@@ -115,7 +115,7 @@ public final class FlatScanner {
     }
 
     private static boolean isUnbounded(ScanOptions options) {
-        return options.floor().maxDistanceKey(options.metric()) == Double.POSITIVE_INFINITY;
+        return options.scoreFloor().maxDistanceKey(options.metric()) == Double.POSITIVE_INFINITY;
     }
 
     private List<SegmentHits> searchDirectly(

@@ -31,7 +31,7 @@ final class GroupScan {
         this.tiles = tiles;
         bounds = new ScoreBound[codes.length];
         candidates = new Candidates[codes.length];
-        double maxKey = options.floor().maxDistanceKey(options.metric());
+        double maxKey = options.scoreFloor().maxDistanceKey(options.metric());
         for (int i = 0; i < codes.length; i++) {
             this.codes[i] = codes[i].codes();
             bounds[i] = ScoreBound.of(options.metric(), quantized, codes[i], queries[i]);

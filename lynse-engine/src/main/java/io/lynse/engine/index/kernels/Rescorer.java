@@ -32,7 +32,7 @@ final class Rescorer {
         this.query = query;
         this.querySquares = metric == Metric.COSINE ? ExactScore.dot(query, query) : 0;
         this.best = new BestRows(options.k(), options.ties());
-        this.maxKey = options.floor().maxDistanceKey(metric);
+        this.maxKey = options.scoreFloor().maxDistanceKey(metric);
         this.block = new float[BLOCK][vectors.dimension()];
     }
 

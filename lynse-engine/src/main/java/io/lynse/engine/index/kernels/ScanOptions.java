@@ -11,7 +11,7 @@ import io.lynse.model.index.Metric;
  * @param ties orders rows with equal scores, including at the k-th position
  */
 public record ScanOptions(
-        Metric metric, int k, AcceptRows accept, ScoreFloor floor, TieOrder ties) {
+        Metric metric, int k, AcceptRows accept, ScoreFloor scoreFloor, TieOrder ties) {
 
     public ScanOptions {
         if (!supports(metric)) throw new IllegalArgumentException("no kernel for metric " + metric);
@@ -28,14 +28,14 @@ public record ScanOptions(
     }
 
     public ScanOptions accept(AcceptRows rows) {
-        return new ScanOptions(metric, k, rows, floor, ties);
+        return new ScanOptions(metric, k, rows, scoreFloor, ties);
     }
 
-    public ScanOptions floor(ScoreFloor worst) {
+    public ScanOptions scoreFloor(ScoreFloor worst) {
         return new ScanOptions(metric, k, accept, worst, ties);
     }
 
     public ScanOptions ties(TieOrder order) {
-        return new ScanOptions(metric, k, accept, floor, order);
+        return new ScanOptions(metric, k, accept, scoreFloor, order);
     }
 }

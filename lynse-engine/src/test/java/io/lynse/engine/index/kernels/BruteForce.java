@@ -39,7 +39,7 @@ final class BruteForce {
     }
 
     private static boolean passesFloor(float score, ScanOptions options) {
-        double floor = options.floor().score();
+        double floor = options.scoreFloor().score();
         if (Double.isNaN(floor)) return true;
         return options.metric().higherIsBetter() ? score >= floor : score <= floor;
     }

@@ -176,7 +176,9 @@ class FlatScannerPropertyTest {
         if (random.nextInt(3) == 0) {
             double exact =
                     BruteForce.score(metric, queries.getFirst(), rows[random.nextInt(count)]);
-            options = options.floor(new ScoreFloor(random.nextBoolean() ? (float) exact : exact));
+            options =
+                    options.scoreFloor(
+                            new ScoreFloor(random.nextBoolean() ? (float) exact : exact));
         }
         return options;
     }

@@ -22,7 +22,7 @@ public final class OwnerChannels implements AutoCloseable {
      */
     private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
 
-    private record Connection(ManagedChannel channel, AtomicLong retriedAt) {}
+    private record Connection(ManagedChannel channel, AtomicLong retriedAtNanos) {}
 
     private final Function<String, ManagedChannel> connect;
     private final LongSupplier clock;
@@ -57,10 +57,10 @@ public final class OwnerChannels implements AutoCloseable {
         Connection connection = connection(address);
         ConnectivityState state = connection.channel.getState(true);
         long now = clock.getAsLong();
-        long last = connection.retriedAt.get();
+        long last = connection.retriedAtNanos.get();
         if (state == ConnectivityState.TRANSIENT_FAILURE
                 && now - last >= RECONNECT_INTERVAL.toNanos()
-                && connection.retriedAt.compareAndSet(last, now)) {
+                && connection.retriedAtNanos.compareAndSet(last, now)) {
             connection.channel.resetConnectBackoff();
         }
         return state == ConnectivityState.READY;

@@ -1,11 +1,11 @@
 package io.lynse.cli.client;
 
 /** Thrown when the HTTP response status is not 200. */
-public final class HttpFailure extends RuntimeException {
+public final class HttpStatusException extends RuntimeException {
 
     private final int status;
 
-    HttpFailure(String path, int status, String error) {
+    HttpStatusException(String path, int status, String error) {
         super("%s returned HTTP %d: %s".formatted(path, status, error));
         this.status = status;
     }

@@ -2,9 +2,9 @@ package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.health.ClusterHealth;
-import io.lynse.coordinator.lease.LeaseController;
+import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.OwnerController;
+import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.status.Problem;
 import io.lynse.coordinator.status.ProblemCode;
 
@@ -20,20 +20,20 @@ import java.util.Map;
 
 /** Serves {@code /cluster_info} and {@code /coordinator_status}, which only a coordinator has. */
 @RestController
-final class ClusterController {
+final class ClusterStatusController {
 
     private final CoordinatorSettings settings;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
-    private final LeaseController lease;
-    private final OwnerController owners;
+    private final LeaseElector lease;
+    private final OwnerSupervisor owners;
 
-    ClusterController(
+    ClusterStatusController(
             CoordinatorSettings settings,
             MetadataAuthority authority,
             ClusterHealth health,
-            LeaseController lease,
-            OwnerController owners) {
+            LeaseElector lease,
+            OwnerSupervisor owners) {
         this.settings = settings;
         this.authority = authority;
         this.health = health;
@@ -51,15 +51,12 @@ final class ClusterController {
                 new ArrayList<>(
                         MetadataStatusJson.degradedReasons(
                                 authority.quorumHealth(), owners.status()));
-        // If the local image may be stale, it does not prove that the owners' metadata is outdated
-        // too.
+        // Report a rollback only if the local image is current. A stale image would also look older
+        // than the shard groups.
         if (authority.quorumHealth().staleImageReason().isEmpty()) {
             health.outdatedMetadataReason(authority.image())
-                    .ifPresent(
-                            message ->
-                                    problems.add(
-                                            new Problem(
-                                                    ProblemCode.METADATA_ROLLED_BACK, message)));
+                    .map(message -> new Problem(ProblemCode.METADATA_ROLLED_BACK, message))
+                    .ifPresent(problems::add);
         }
         return problems;
     }

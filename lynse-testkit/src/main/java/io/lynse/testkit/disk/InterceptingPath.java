@@ -14,21 +14,21 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 
 /**
- * Wraps a real path for the watched file system. Lucene unwraps it to memory-map a file, which
+ * Wraps a real path for the intercepting file system. Lucene unwraps it to memory-map a file, which
  * changes nothing on disk.
  */
-final class WatchedPath implements Path, Unwrappable<Path> {
+final class InterceptingPath implements Path, Unwrappable<Path> {
 
-    private final WatchedFileSystem files;
+    private final InterceptingFileSystem files;
     private final Path real;
 
-    WatchedPath(WatchedFileSystem files, Path real) {
+    InterceptingPath(InterceptingFileSystem files, Path real) {
         this.files = files;
         this.real = real;
     }
 
     static Path real(Path path) {
-        if (path instanceof WatchedPath watched) return watched.real;
+        if (path instanceof InterceptingPath watched) return watched.real;
         throw new ProviderMismatchException(path + " is not watched");
     }
 
@@ -38,7 +38,7 @@ final class WatchedPath implements Path, Unwrappable<Path> {
     }
 
     private Path watched(Path path) {
-        return new WatchedPath(files, path);
+        return new InterceptingPath(files, path);
     }
 
     private @Nullable Path watchedOrNull(@Nullable Path path) {
@@ -87,12 +87,12 @@ final class WatchedPath implements Path, Unwrappable<Path> {
 
     @Override
     public boolean startsWith(Path other) {
-        return other instanceof WatchedPath that && real.startsWith(that.real);
+        return other instanceof InterceptingPath that && real.startsWith(that.real);
     }
 
     @Override
     public boolean endsWith(Path other) {
-        return other instanceof WatchedPath that && real.endsWith(that.real);
+        return other instanceof InterceptingPath that && real.endsWith(that.real);
     }
 
     @Override
@@ -138,7 +138,9 @@ final class WatchedPath implements Path, Unwrappable<Path> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof WatchedPath that && files == that.files && real.equals(that.real);
+        return other instanceof InterceptingPath that
+                && files == that.files
+                && real.equals(that.real);
     }
 
     @Override

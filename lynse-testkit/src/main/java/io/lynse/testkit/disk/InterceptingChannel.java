@@ -14,14 +14,15 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 
 /** A channel for a file or directory that reports each change to the watcher before making it. */
-final class WatchedChannel extends FileChannel {
+final class InterceptingChannel extends FileChannel {
 
-    private final WatchedProvider provider;
+    private final InterceptingProvider provider;
     private final FileChannel real;
     private volatile Path path; // Updated when the file is renamed.
     private final boolean directory;
 
-    WatchedChannel(WatchedProvider provider, FileChannel real, Path path, boolean directory) {
+    InterceptingChannel(
+            InterceptingProvider provider, FileChannel real, Path path, boolean directory) {
         this.provider = provider;
         this.real = real;
         this.path = path;

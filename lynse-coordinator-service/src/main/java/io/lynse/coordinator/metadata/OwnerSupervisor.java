@@ -34,9 +34,9 @@ import java.util.function.Supplier;
  * repair that {@link OwnerRepairPolicy} proposes. Operator changes go through this class too, so
  * only one change runs at a time.
  */
-public final class OwnerController implements AutoCloseable {
+public final class OwnerSupervisor implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(OwnerController.class);
+    private static final Logger log = LoggerFactory.getLogger(OwnerSupervisor.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     /** Allows time for a new owner to receive the full image before it can vote. */
@@ -66,7 +66,7 @@ public final class OwnerController implements AutoCloseable {
      *     leader
      * @param interval the poll interval
      */
-    public OwnerController(
+    public OwnerSupervisor(
             Supplier<ClusterImage> image,
             List<NodeAddress> configured,
             List<NodeAddress> others,
@@ -154,7 +154,7 @@ public final class OwnerController implements AutoCloseable {
                         .log("failed to repair the metadata owners; will retry");
             } catch (RuntimeException failed) {
                 // This thread must survive, or a lost disk would go unreported and unrepaired.
-                log.atError().setCause(failed).log("unexpected error in metadata owner controller");
+                log.atError().setCause(failed).log("unexpected error in metadata owner supervisor");
             }
         }
     }

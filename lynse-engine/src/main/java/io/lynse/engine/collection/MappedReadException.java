@@ -6,9 +6,9 @@ import java.io.IOException;
  * An I/O error while reading a memory-mapped file. The JVM reports it as an {@link InternalError},
  * and this wrapper lets callers handle it like any other I/O error.
  */
-final class MappedReadFailure extends IOException {
+final class MappedReadException extends IOException {
 
-    MappedReadFailure(InternalError cause) {
+    MappedReadException(InternalError cause) {
         super("I/O error while reading a memory-mapped collection file", cause);
     }
 }

@@ -28,9 +28,9 @@ import java.util.function.LongSupplier;
  * <p>One thread polls the metadata and proposes one command at a time. The lease expires by the
  * clock, even if that thread is blocked.
  */
-public final class LeaseController implements Leadership, AutoCloseable {
+public final class LeaseElector implements Leadership, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(LeaseController.class);
+    private static final Logger log = LoggerFactory.getLogger(LeaseElector.class);
 
     /** The poll interval while the metadata does not change. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -65,7 +65,7 @@ public final class LeaseController implements Leadership, AutoCloseable {
      * @param self this process, with a new random incarnation
      * @param predecessor the dead process that this one replaces, or null if unknown
      */
-    public LeaseController(
+    public LeaseElector(
             MetadataAuthority authority,
             LeaseImage.Holder self,
             LeaseImage.@Nullable Holder predecessor,
@@ -74,7 +74,7 @@ public final class LeaseController implements Leadership, AutoCloseable {
         this(authority, self, predecessor, uri, settings, System::nanoTime);
     }
 
-    LeaseController(
+    LeaseElector(
             MetadataAuthority authority,
             LeaseImage.Holder self,
             LeaseImage.@Nullable Holder predecessor,
@@ -176,7 +176,7 @@ public final class LeaseController implements Leadership, AutoCloseable {
             try {
                 if (poll()) continue;
             } catch (RuntimeException unexpected) {
-                log.atError().setCause(unexpected).log("unexpected error in lease controller");
+                log.atError().setCause(unexpected).log("unexpected error in lease elector");
             }
             if (isClosing()) break;
             authority.awaitChange(seen, Deadline.after(POLL_INTERVAL));

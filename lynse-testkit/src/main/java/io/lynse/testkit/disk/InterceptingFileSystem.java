@@ -13,20 +13,20 @@ import java.util.Set;
  * A file system that reports every change to a {@link DiskWatcher}. Use {@link #path} to create
  * one.
  */
-public final class WatchedFileSystem extends FileSystem {
+public final class InterceptingFileSystem extends FileSystem {
 
     final FileSystem real;
-    private final WatchedProvider provider;
+    private final InterceptingProvider provider;
 
-    private WatchedFileSystem(FileSystem real, DiskWatcher watcher) {
+    private InterceptingFileSystem(FileSystem real, DiskWatcher watcher) {
         this.real = real;
-        this.provider = new WatchedProvider(this, watcher);
+        this.provider = new InterceptingProvider(this, watcher);
     }
 
-    /** Returns the given path on a new watched file system. */
+    /** Returns the given path on a new intercepting file system. */
     public static Path path(Path real, DiskWatcher watcher) {
-        return new WatchedPath(
-                new WatchedFileSystem(real.getFileSystem(), watcher), real.toAbsolutePath());
+        return new InterceptingPath(
+                new InterceptingFileSystem(real.getFileSystem(), watcher), real.toAbsolutePath());
     }
 
     @Override
@@ -69,13 +69,13 @@ public final class WatchedFileSystem extends FileSystem {
 
     @Override
     public Path getPath(String first, String... more) {
-        return new WatchedPath(this, real.getPath(first, more));
+        return new InterceptingPath(this, real.getPath(first, more));
     }
 
     @Override
     public PathMatcher getPathMatcher(String syntaxAndPattern) {
         PathMatcher matcher = real.getPathMatcher(syntaxAndPattern);
-        return path -> matcher.matches(WatchedPath.real(path));
+        return path -> matcher.matches(InterceptingPath.real(path));
     }
 
     @Override

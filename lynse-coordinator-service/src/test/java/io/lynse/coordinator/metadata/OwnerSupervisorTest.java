@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /** Tests an operator's change while the controller holds its lock, blocked on a slow node. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class OwnerControllerTest {
+class OwnerSupervisorTest {
 
     private static final NodeAddress NODE = NodeAddress.parse("http://a:1");
 
@@ -51,8 +51,8 @@ class OwnerControllerTest {
     private final CountDownLatch pollStarted = new CountDownLatch(1);
     private final CountDownLatch releasePoll = new CountDownLatch(1);
     private volatile Supplier<Optional<LeaseEpoch>> heldLease = () -> Optional.of(LeaseEpoch.NONE);
-    private final OwnerController controller =
-            new OwnerController(
+    private final OwnerSupervisor controller =
+            new OwnerSupervisor(
                     () -> IMAGE,
                     List.of(NODE),
                     List.of(),

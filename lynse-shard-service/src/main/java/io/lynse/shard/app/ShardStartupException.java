@@ -8,9 +8,9 @@ import org.springframework.boot.web.server.PortInUseException;
  * Thrown when a node cannot start. The message is one line that names the port, file or flag, and
  * the remedy.
  */
-final class ShardStartupFailure extends RuntimeException {
+final class ShardStartupException extends RuntimeException {
 
-    ShardStartupFailure(String message, Throwable cause) {
+    ShardStartupException(String message, Throwable cause) {
         super(message, cause);
     }
 
@@ -18,7 +18,7 @@ final class ShardStartupFailure extends RuntimeException {
     static String explain(Throwable failed) {
         Throwable rootCause = failed;
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ShardStartupFailure || cause instanceof StorageOpenException) {
+            if (cause instanceof ShardStartupException || cause instanceof StorageOpenException) {
                 return String.valueOf(cause.getMessage());
             }
             if (cause instanceof PortInUseException portInUse) {

@@ -30,13 +30,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Routes all changes through the watcher. Reads go directly to the real file system. */
-final class WatchedProvider extends FileSystemProvider {
+final class InterceptingProvider extends FileSystemProvider {
 
-    private final WatchedFileSystem files;
+    private final InterceptingFileSystem files;
     private final DiskWatcher watcher;
-    private final Set<WatchedChannel> open = ConcurrentHashMap.newKeySet();
+    private final Set<InterceptingChannel> open = ConcurrentHashMap.newKeySet();
 
-    WatchedProvider(WatchedFileSystem files, DiskWatcher watcher) {
+    InterceptingProvider(InterceptingFileSystem files, DiskWatcher watcher) {
         this.files = files;
         this.watcher = watcher;
     }
@@ -56,7 +56,7 @@ final class WatchedProvider extends FileSystemProvider {
     }
 
     private static Path real(Path path) {
-        return WatchedPath.real(path);
+        return InterceptingPath.real(path);
     }
 
     @Override
@@ -76,13 +76,13 @@ final class WatchedProvider extends FileSystemProvider {
         return track(FileChannel.open(real, options, attributes), real, false);
     }
 
-    private WatchedChannel track(FileChannel real, Path path, boolean directory) {
-        var channel = new WatchedChannel(this, real, path, directory);
+    private InterceptingChannel track(FileChannel real, Path path, boolean directory) {
+        var channel = new InterceptingChannel(this, real, path, directory);
         open.add(channel);
         return channel;
     }
 
-    void onClose(WatchedChannel channel) {
+    void onClose(InterceptingChannel channel) {
         open.remove(channel);
     }
 
@@ -98,7 +98,7 @@ final class WatchedProvider extends FileSystemProvider {
             Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
         DirectoryStream<Path> found =
                 Files.newDirectoryStream(
-                        real(directory), path -> filter.accept(new WatchedPath(files, path)));
+                        real(directory), path -> filter.accept(new InterceptingPath(files, path)));
         return new DirectoryStream<>() {
             @Override
             public Iterator<Path> iterator() {
@@ -111,7 +111,7 @@ final class WatchedProvider extends FileSystemProvider {
 
                     @Override
                     public Path next() {
-                        return new WatchedPath(files, paths.next());
+                        return new InterceptingPath(files, paths.next());
                     }
                 };
             }

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Tests coordinators that share metadata and a fake clock. A lease lasts 5 s, of which the holder
  * uses 4 s.
  */
-class LeaseControllerTest {
+class LeaseElectorTest {
 
     private static final LeaseEpoch FIRST = LeaseEpoch.NONE.next();
 
@@ -48,8 +48,8 @@ class LeaseControllerTest {
                                             new Epoch(1),
                                             1,
                                             List.of()))));
-    private final LeaseController c1 = newController("c1", "x");
-    private final LeaseController c2 = newController("c2", "y");
+    private final LeaseElector c1 = newController("c1", "x");
+    private final LeaseElector c2 = newController("c2", "y");
 
     @Test
     void singleCoordinatorAnnouncesItselfAndBecomesLeader() {
@@ -169,7 +169,7 @@ class LeaseControllerTest {
 
     @Test
     void duplicateProcessStaysStandby() {
-        LeaseController duplicate = newController("c2", "again");
+        LeaseElector duplicate = newController("c2", "again");
         pollUntilIdle(c1, c2, duplicate);
         assertThat(duplicate.status().olderDuplicate())
                 .isNotNull()
@@ -185,7 +185,7 @@ class LeaseControllerTest {
 
     @Test
     void duplicateBecomesLeaderAfterTheOriginalDies() {
-        LeaseController duplicate = newController("c1", "again");
+        LeaseElector duplicate = newController("c1", "again");
         pollUntilIdle(c1, duplicate);
         for (int tenth = 0; tenth < 51; tenth++) {
             advanceSeconds(0.1);
@@ -197,8 +197,8 @@ class LeaseControllerTest {
 
     @Test
     void closeReleasesTheLeaseAndDeregisters() {
-        LeaseController alone =
-                new LeaseController(
+        LeaseElector alone =
+                new LeaseElector(
                         metadata,
                         holder("c1", "started"),
                         null,
@@ -245,8 +245,8 @@ class LeaseControllerTest {
     @Test
     void restartedCoordinatorDoesNotWaitForItsPredecessor() {
         pollUntilIdle(c1);
-        LeaseController restarted =
-                new LeaseController(
+        LeaseElector restarted =
+                new LeaseElector(
                         metadata,
                         holder("c1", "again"),
                         holder("c1", "x"),
@@ -264,8 +264,8 @@ class LeaseControllerTest {
         pollUntilIdle(c1, c2);
         c1.stepDown("test");
         pollUntilIdle(c1, c2);
-        LeaseController restarted =
-                new LeaseController(
+        LeaseElector restarted =
+                new LeaseElector(
                         metadata,
                         holder("c1", "again"),
                         holder("c1", "x"),
@@ -281,8 +281,8 @@ class LeaseControllerTest {
     @Test
     void aThirdProcessWithTheIdNeverLeadsBesideTheRestartedOne() {
         pollUntilIdle(c1);
-        LeaseController restarted =
-                new LeaseController(
+        LeaseElector restarted =
+                new LeaseElector(
                         metadata,
                         holder("c1", "again"),
                         holder("c1", "x"),
@@ -290,7 +290,7 @@ class LeaseControllerTest {
                         LeaseCore.Settings.DEFAULT,
                         () -> now);
         pollUntilIdle(restarted);
-        LeaseController third = newController("c1", "beside");
+        LeaseElector third = newController("c1", "beside");
         pollUntilIdle(third);
         restarted.stepDown("test");
         pollUntilIdle(restarted, third);
@@ -394,8 +394,8 @@ class LeaseControllerTest {
         return Deadline.after(Duration.ofSeconds(5));
     }
 
-    private LeaseController newController(String id, String incarnation) {
-        return new LeaseController(
+    private LeaseElector newController(String id, String incarnation) {
+        return new LeaseElector(
                 metadata,
                 holder(id, incarnation),
                 null,
@@ -409,8 +409,8 @@ class LeaseControllerTest {
     }
 
     /** Polls each controller, in order, until it has no work left. */
-    private static void pollUntilIdle(LeaseController... controllers) {
-        for (LeaseController controller : controllers) {
+    private static void pollUntilIdle(LeaseElector... controllers) {
+        for (LeaseElector controller : controllers) {
             int polls = 0;
             while (controller.poll()) {
                 assertThat(++polls).isLessThan(Decision.COORDINATORS_MAX + 10);

@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  * @param durable the durable LSN when the frame was created
  * @param payloadBytes the payload size of this frame, from 0 to 1 MiB
  */
-record Frame(
+record FrameHeader(
         EntryHeader entry,
         int index,
         boolean last,
@@ -83,7 +83,7 @@ record Frame(
      * Reads the header at the given offset, which must be followed by at least {@link
      * #HEADER_BYTES} bytes. Returns null if there is no valid header.
      */
-    static @Nullable Frame read(ByteBuffer in, int offset, long segmentId) {
+    static @Nullable FrameHeader read(ByteBuffer in, int offset, long segmentId) {
         if (in.getLong(offset) != segmentId || in.getInt(offset + 60) != crc(in, offset, 60)) {
             return null;
         }
@@ -96,7 +96,7 @@ record Frame(
                         in.getInt(offset + 44),
                         Short.toUnsignedInt(in.getShort(offset + 48)),
                         in.getLong(offset + 32));
-        return new Frame(
+        return new FrameHeader(
                 entry,
                 in.getInt(offset + 40),
                 in.get(offset + 50) == 1,
