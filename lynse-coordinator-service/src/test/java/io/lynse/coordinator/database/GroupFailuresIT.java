@@ -381,7 +381,7 @@ class GroupFailuresIT extends TwoGroupTestBase {
                 .hasValueSatisfying(
                         status ->
                                 assertThat(status.reason())
-                                        .contains("waiting for node node-b")
+                                        .contains("expects node node-b")
                                         .contains("replacement-node")
                                         .contains("wiped or swapped"));
         assertThatThrownBy(() -> add(Ids.range(0, 20), vectors(20)))

@@ -223,7 +223,7 @@ class NodeProbeIT {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         ProbeResult.ConnectionRefused.class,
-                        gone -> assertThat(gone.reason()).contains("connection refused"));
+                        gone -> assertThat(gone.reason()).contains("Connection refused"));
         assertThat(result.isAlive()).isFalse();
     }
 

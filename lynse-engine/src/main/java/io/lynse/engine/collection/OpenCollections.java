@@ -406,8 +406,9 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                         : isJvmError(failure.cause)
                                 ? "; restart the node to reopen it"
                                 : "; its files were left unchanged and other collections are still"
-                                      + " served; restore the node's data directory from a backup,"
-                                      + " or drop the collection";
+                                        + " served. A member of a shard group is rebuilt from an"
+                                        + " intact member. On a standalone node, restore the data"
+                                        + " directory from a backup, or drop the collection";
         return "collection "
                 + id
                 + " is unavailable on this node: "

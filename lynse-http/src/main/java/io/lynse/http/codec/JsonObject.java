@@ -173,7 +173,7 @@ public final class JsonObject {
     /**
      * Converts a value to an id. Returns null if the value is not a valid id type.
      *
-     * @throws LynseException if the value is an empty string
+     * @throws io.lynse.error.LynseException if the value is an empty string
      */
     public static @Nullable RowId id(@Nullable Object value) {
         return switch (value) {
