@@ -150,7 +150,7 @@ class EntryValidatorTest {
                             "truncated fields",
                             write(rows().setFields(ByteString.copyFrom(new byte[] {0}))),
                             "data",
-                            "1 bytes for 2 records"),
+                            "1 bytes cannot hold 2 records"),
                     arguments(
                             "trailing field bytes",
                             write(rows().setFields(ByteString.copyFrom(new byte[] {0, 0, 0}))),
