@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -38,6 +39,8 @@ final class Oracle {
     // The epoch of a forced promotion that all members have confirmed.
     private @Nullable Epoch confirmedForcedEpoch;
     private final Map<Epoch, String> committedBy = new HashMap<>();
+    // The last committed LSN at the time when each epoch's primary first committed an entry.
+    private final TreeMap<Epoch, Long> committedBeforeEpoch = new TreeMap<>();
     private final Map<RequestKey, Long> acknowledged = new HashMap<>();
     private final Set<RequestKey> rejectedWrites = new HashSet<>();
     private long acknowledgedMax;
@@ -144,6 +147,9 @@ final class Oracle {
                                 + ", but all members confirmed epoch "
                                 + confirmedForcedEpoch);
             }
+        }
+        if (upTo > branch.size()) {
+            committedBeforeEpoch.putIfAbsent(leading.epoch(), (long) branch.size());
         }
         for (long lsn = branch.size() + 1; lsn <= upTo; lsn++) {
             if (leading.members().size() < minActive
@@ -294,6 +300,17 @@ final class Oracle {
      */
     boolean hasCommitted(SimDisk disk) {
         return hasUpTo(currentBranch().size(), disk);
+    }
+
+    /**
+     * Returns whether the disk has every entry that was committed by the primaries of the given and
+     * earlier epochs. A deposed primary cannot have what its successors commit.
+     */
+    boolean hasCommittedThrough(Epoch epoch, SimDisk disk) {
+        Map.Entry<Epoch, Long> successor = committedBeforeEpoch.higherEntry(epoch);
+        if (successor == null) return hasCommitted(disk);
+        // After a forced promotion, the deposed primary's entries may be on an abandoned branch.
+        return disk.durable() >= successor.getValue();
     }
 
     private boolean hasUpTo(long lsn, SimDisk disk) {

@@ -79,17 +79,18 @@ public final class SimGroup {
     }
 
     /**
-     * A node on an old copy of its disk may be the primary only if the copy has every committed
-     * entry.
+     * A node on an old copy of its disk may be the primary only if the copy has every entry that
+     * was committed before a later primary took over.
      */
     void checkPrimary(SimNode node) {
-        if (node.leading() == null || !node.disk.isRolledBack()) return;
-        if (!oracle.hasCommitted(node.disk)) {
+        var leading = node.leading();
+        if (leading == null || !node.disk.isRolledBack()) return;
+        if (!oracle.hasCommittedThrough(leading.epoch(), node.disk)) {
             throw new Violation(
                     "a member on an outdated disk is never the primary",
                     node.address + " is the primary with a log that ends at " + node.disk.last());
         }
-        node.disk.markCurrent();
+        if (oracle.hasCommitted(node.disk)) node.disk.markCurrent();
     }
 
     /** Returns whether another in-sync member has all committed data intact. */

@@ -1,6 +1,7 @@
 package io.lynse.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +90,15 @@ class SimulationPropertyTest {
         assertThat(mean(passed, counts -> counts.operations)).isGreaterThanOrEqualTo(100);
         assertThat(mean(passed, counts -> counts.faults)).isGreaterThanOrEqualTo(10);
         assertThat(mean(passed, counts -> counts.promotions)).isGreaterThanOrEqualTo(2);
+    }
+
+    /**
+     * In this run, a primary on a complete copy of its disk is paused, and is deposed before it
+     * starts to lead.
+     */
+    @Test
+    void aDeposedPrimaryOnARestoredDiskMayLackItsSuccessorsEntries() {
+        assertThatCode(() -> Simulation.run(3_222_888_871L)).doesNotThrowAnyException();
     }
 
     @Test
