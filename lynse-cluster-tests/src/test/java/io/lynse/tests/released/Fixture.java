@@ -36,6 +36,12 @@ record Fixture(Path root, JsonNode expected) {
     private static final int DIMENSION = 8;
     private static final double SCORE_TOLERANCE = 1e-5;
 
+    /**
+     * The log of a fixture replaces four rows in each of two HNSW collections. These rows leave the
+     * graphs at the first flush, which runs a few seconds after startup.
+     */
+    private static final int ROWS_REPLACED_IN_LOG = 8;
+
     static Fixture unpack(String version, String archive, Path root) throws IOException {
         try (var zip =
                         FileSystems.newFileSystem(
@@ -66,7 +72,8 @@ record Fixture(Path root, JsonNode expected) {
                 .isGreaterThanOrEqualTo(released.get("last_lsn").asLong());
         assertThat(node.metric("lynse_index_linked_rows"))
                 .as(name)
-                .isGreaterThanOrEqualTo(released.get("linked_rows").asLong());
+                .isGreaterThanOrEqualTo(
+                        released.get("linked_rows").asLong() - ROWS_REPLACED_IN_LOG);
         assertThat(node.metric("lynse_index_builds_total")).as(name).isZero();
     }
 
