@@ -98,7 +98,7 @@ class GroupMembersE2E {
                 "uri: " + second.uri() + " is not a member");
         assertRejected(
                 409,
-                group.sendCommand("use switchover", Map.of("group", "sg0")),
+                group.sendCommand("switchover", Map.of("group", "sg0")),
                 "has no in-sync replica");
         assertRejected(
                 409,
@@ -147,18 +147,18 @@ class GroupMembersE2E {
             await().atMost(TIMEOUT).until(() -> traffic.requests() > 20 || !traffic.isAlive());
             // A retry after a lost response would switch back, so the next two switchovers name
             // their target.
-            group.awaitCommand("use switchover", Map.of("group", "sg0"));
+            group.awaitCommand("switchover", Map.of("group", "sg0"));
             assertSwitchesOverTo(first);
             assertSwitchesOverTo(second);
         }
         assertThat(group.count(written)).isEqualTo(traffic.requests() / 2);
         // A switchover whose response was lost is not counted.
-        assertThat(group.promotions("use switchover")).isPositive();
+        assertThat(group.promotions("switchover")).isPositive();
     }
 
     private void assertSwitchesOverTo(Node next) {
         JsonNode result =
-                group.awaitCommand("use switchover", Map.of("group", "sg0", "to", next.uri()));
+                group.awaitCommand("switchover", Map.of("group", "sg0", "to", next.uri()));
         assertThat(result.path("primary").asString()).isEqualTo(next.uri());
         assertThat(result.at("/replicas/0/state").asString())
                 .as("the old primary has every acknowledged write")
