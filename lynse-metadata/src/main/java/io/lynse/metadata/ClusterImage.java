@@ -33,6 +33,7 @@ import java.util.function.UnaryOperator;
  *     collection cannot reappear
  * @param lease the coordinator lease
  * @param coordinators the coordinators, in order of first announcement
+ * @param topology the hosts of a cluster of equal nodes, or null in other layouts
  */
 public record ClusterImage(
         String clusterId,
@@ -44,7 +45,8 @@ public record ClusterImage(
         Map<ShardGroupId, ShardGroupImage> groups,
         long nextCollectionId,
         LeaseImage lease,
-        Map<LeaseImage.Holder, CoordinatorImage> coordinators) {
+        Map<LeaseImage.Holder, CoordinatorImage> coordinators,
+        @Nullable Topology topology) {
 
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
@@ -65,12 +67,72 @@ public record ClusterImage(
         coordinators = Collections.unmodifiableMap(new LinkedHashMap<>(coordinators));
     }
 
+    /** Creates an image without a topology. */
+    public ClusterImage(
+            String clusterId,
+            long metaEpoch,
+            int bucketCount,
+            Durability durability,
+            NavigableSet<String> databases,
+            NavigableMap<String, CollectionImage> collections,
+            Map<ShardGroupId, ShardGroupImage> groups,
+            long nextCollectionId,
+            LeaseImage lease,
+            Map<LeaseImage.Holder, CoordinatorImage> coordinators) {
+        this(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                null);
+    }
+
+    /**
+     * Returns the image of a new, empty cluster of equal nodes. The groups are spread evenly over
+     * the ingest hosts. The result does not depend on the order of {@code hosts}.
+     *
+     * @throws IllegalArgumentException if a count is out of range, two hosts have the same name, or
+     *     no host has the ingest role
+     */
+    public static ClusterImage initial(
+            String clusterId,
+            int bucketCount,
+            int groups,
+            int replicationFactor,
+            List<String> seeds,
+            List<HostImage> hosts) {
+        Topology topology = Topology.of(replicationFactor, seeds, GroupLayout.FIRST_SERIAL, hosts);
+        List<ShardGroupImage> placed = GroupLayout.initialGroups(topology, groups);
+        int groupSize = placed.getFirst().members().size();
+        return initial(
+                clusterId,
+                bucketCount,
+                new Durability(true, Math.min(2, groupSize)),
+                placed,
+                topology.withNextSerial(GroupLayout.FIRST_SERIAL + (long) groups * groupSize));
+    }
+
     /** Returns the image of a new, empty cluster. */
     public static ClusterImage initial(
             String clusterId,
             int bucketCount,
             Durability durability,
             List<ShardGroupImage> groups) {
+        return initial(clusterId, bucketCount, durability, groups, null);
+    }
+
+    private static ClusterImage initial(
+            String clusterId,
+            int bucketCount,
+            Durability durability,
+            List<ShardGroupImage> groups,
+            @Nullable Topology topology) {
         var byName = new LinkedHashMap<ShardGroupId, ShardGroupImage>();
         groups.forEach(group -> byName.put(group.id(), group));
         return new ClusterImage(
@@ -83,7 +145,8 @@ public record ClusterImage(
                 byName,
                 1,
                 LeaseImage.NONE,
-                Map.of());
+                Map.of(),
+                topology);
     }
 
     /**
@@ -126,7 +189,10 @@ public record ClusterImage(
                 staleGroups,
                 nextCollectionId + RECOVERY_GAP,
                 vacantLease,
-                Map.of());
+                Map.of(),
+                topology == null
+                        ? null
+                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP));
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
@@ -186,7 +252,8 @@ public record ClusterImage(
                         groups,
                         Math.max(nextCollectionId, declared.id().value() + 1),
                         lease,
-                        coordinators);
+                        coordinators,
+                        topology);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) -> {
                 var remaining = new TreeMap<>(collections);
@@ -223,7 +290,17 @@ public record ClusterImage(
                         bumped,
                         nextCollectionId,
                         lease,
-                        coordinators);
+                        coordinators,
+                        topology);
+            }
+            case MetadataRecord.HostChanged(HostImage host) ->
+                    withTopology(groups, old -> old.withHost(host));
+            case MetadataRecord.HostForgotten(String name) ->
+                    withTopology(groups, old -> old.withoutHost(name));
+            case MetadataRecord.ReplicaPlaced(ShardGroupId group, String uri, long serial) -> {
+                var changed = new LinkedHashMap<>(groups);
+                changed.computeIfPresent(group, (_, old) -> old.withNewReplica(uri));
+                yield withTopology(changed, old -> old.withNextSerial(serial + 1));
             }
             case MetadataRecord.NodeBound(ShardGroupId group, String uri, NodeId node) ->
                     with(group, old -> old.bound(uri, node));
@@ -280,7 +357,24 @@ public record ClusterImage(
                 changed,
                 nextCollectionId,
                 lease,
-                coordinators);
+                coordinators,
+                topology);
+    }
+
+    private ClusterImage withTopology(
+            Map<ShardGroupId, ShardGroupImage> nextGroups, UnaryOperator<Topology> change) {
+        return new ClusterImage(
+                clusterId,
+                metaEpoch + 1,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                nextGroups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                topology == null ? null : change.apply(topology));
     }
 
     private ClusterImage withDatabases(
@@ -295,7 +389,8 @@ public record ClusterImage(
                 groups,
                 nextCollectionId,
                 lease,
-                coordinators);
+                coordinators,
+                topology);
     }
 
     private ClusterImage with(LeaseImage next, Map<LeaseImage.Holder, CoordinatorImage> present) {
@@ -309,7 +404,8 @@ public record ClusterImage(
                 groups,
                 nextCollectionId,
                 next,
-                present);
+                present,
+                topology);
     }
 
     private static NavigableSet<String> changed(

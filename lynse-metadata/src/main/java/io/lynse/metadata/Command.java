@@ -94,6 +94,30 @@ public sealed interface Command {
      */
     record SetMinActiveMembers(int minActiveMembers) implements Command {}
 
+    /**
+     * Adds a host, or updates its roles, zone or node id. A known host keeps its {@code draining}
+     * flag. A new node id at the same name and address means that the disk was wiped.
+     */
+    record RegisterHost(HostImage host) implements Command {}
+
+    /** Starts or cancels moving all members off a host. */
+    record DrainHost(String name, boolean draining) implements Command {}
+
+    /** Removes a host. Rejected while the host runs a member. */
+    record ForgetHost(String name) implements Command {}
+
+    /**
+     * Adds a stale replica with the next serial on a host.
+     *
+     * @param host the host's name
+     * @param version the group version on which the decision was based; the command is rejected if
+     *     the group has another version
+     */
+    record PlaceReplica(ShardGroupId group, String host, long version) implements Command {}
+
+    /** A {@link RemoveReplica} that is rejected unless the group still has the given version. */
+    record RetireReplica(ShardGroupId group, String uri, long version) implements Command {}
+
     /** Binds a member's address to the node id first seen there. */
     record BindNode(ShardGroupId group, String uri, NodeId node) implements Command {}
 

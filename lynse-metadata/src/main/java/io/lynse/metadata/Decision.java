@@ -88,13 +88,17 @@ public sealed interface Decision {
                     Command.RemoveReplica _,
                     Command.MoveMember _,
                     Command.SetMinActiveMembers _,
+                    Command.DrainHost _,
+                    Command.ForgetHost _,
+                    Command.PlaceReplica _,
+                    Command.RetireReplica _,
                     Command.BindNode _,
                     Command.Promote _,
                     Command.SwitchOver _,
                     Command.ForcePromote _ ->
                     true;
             // These come from primaries or from any coordinator that serves a write, or concern the
-            // coordinators themselves.
+            // coordinators and hosts themselves.
             case Command.MarkActive _,
                     Command.MarkStale _,
                     Command.FixDimension _,
@@ -104,6 +108,7 @@ public sealed interface Decision {
                     Command.ReleaseLease _,
                     Command.AnnounceCoordinator _,
                     Command.RetireCoordinator _,
+                    Command.RegisterHost _,
                     Command.UnderLease _ ->
                     false;
         };
@@ -135,13 +140,21 @@ public sealed interface Decision {
                             _ -> accepted(new MetadataRecord.DescriptionUpdated(id, description)));
             case Command.AllocateIds(CollectionId id, long count, long atLeast) ->
                     onCollection(image, id, collection -> allocate(collection, count, atLeast));
-            case Command.AddGroup add -> addGroup(image, add);
-            case Command.AddReplica(var group, String uri) -> ReplicaRules.add(image, group, uri);
+            case Command.AddGroup add -> HostRules.unlessPlaced(image, () -> addGroup(image, add));
+            case Command.AddReplica(var group, String uri) ->
+                    HostRules.unlessPlaced(image, () -> ReplicaRules.add(image, group, uri));
             case Command.RemoveReplica(var group, String uri) ->
                     ReplicaRules.remove(image, group, uri);
-            case Command.MoveMember move -> AddressChangeRules.decide(image, move);
+            case Command.MoveMember move ->
+                    HostRules.unlessPlaced(image, () -> AddressChangeRules.decide(image, move));
             case Command.SetMinActiveMembers(int minimum) ->
                     MinActiveMembersRules.decide(image, minimum);
+            case Command.RegisterHost(HostImage host) -> HostRules.register(image, host);
+            case Command.DrainHost(String name, boolean draining) ->
+                    HostRules.drain(image, name, draining);
+            case Command.ForgetHost(String name) -> HostRules.forget(image, name);
+            case Command.PlaceReplica place -> HostRules.place(image, place);
+            case Command.RetireReplica retire -> HostRules.retire(image, retire);
             case Command.BindNode bind -> bind(image, bind);
             case Command.Promote(var group, var candidate, var expected, var seen, var committed) ->
                     PromotionRules.decide(
@@ -210,7 +223,8 @@ public sealed interface Decision {
                                 declare.indexMode(),
                                 CollectionImage.NO_PARAMETERS,
                                 BucketTable.striped(
-                                        List.copyOf(image.groups().keySet()), image.bucketCount()),
+                                        GroupLayout.groupsForNewCollection(image),
+                                        image.bucketCount()),
                                 0)));
     }
 

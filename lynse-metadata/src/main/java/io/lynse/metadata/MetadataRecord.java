@@ -55,6 +55,17 @@ public sealed interface MetadataRecord {
 
     record MinActiveMembersSet(int minActiveMembers) implements MetadataRecord {}
 
+    /** A host was added or updated. */
+    record HostChanged(HostImage host) implements MetadataRecord {}
+
+    record HostForgotten(String name) implements MetadataRecord {}
+
+    /**
+     * A stale replica was added and its serial was allocated. Both are one record, because a host
+     * deletes a member that is missing from an image in which its serial is allocated.
+     */
+    record ReplicaPlaced(ShardGroupId group, String uri, long serial) implements MetadataRecord {}
+
     record NodeBound(ShardGroupId group, String uri, NodeId node) implements MetadataRecord {}
 
     /**
@@ -108,6 +119,9 @@ public sealed interface MetadataRecord {
                     GroupAdded _,
                     ReplicasChanged _,
                     MinActiveMembersSet _,
+                    HostChanged _,
+                    HostForgotten _,
+                    ReplicaPlaced _,
                     NodeBound _,
                     PrimaryPromoted _,
                     ReplicaMarked _ ->

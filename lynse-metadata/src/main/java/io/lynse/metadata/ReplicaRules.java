@@ -3,8 +3,6 @@ package io.lynse.metadata;
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.ShardGroupId;
 
-import java.util.ArrayList;
-
 /**
  * Validates adding and removing replicas. The primary learns of these changes from the metadata,
  * like any other change. Until then it waits for its previous in-sync set, which may be larger than
@@ -36,9 +34,8 @@ final class ReplicaRules {
                                     + Decision.REPLICAS_MAX
                                     + " replicas"));
         }
-        var extended = new ArrayList<>(group.replicas());
-        extended.add(new ReplicaImage(new MemberImage(uri, null), ReplicaState.STALE));
-        return Decision.accepted(new MetadataRecord.ReplicasChanged(id, extended));
+        return Decision.accepted(
+                new MetadataRecord.ReplicasChanged(id, group.withNewReplica(uri).replicas()));
     }
 
     static Decision remove(ClusterImage image, ShardGroupId id, String uri) {

@@ -83,6 +83,12 @@ public record ShardGroupImage(
         return new ShardGroupImage(id, primary, epoch, version + 1, others, floorLsn);
     }
 
+    /** Returns this group with an additional replica, which is unbound and stale. */
+    ShardGroupImage withNewReplica(String uri) {
+        var added = new ReplicaImage(new MemberImage(uri, null), ReplicaState.STALE);
+        return withReplicas(Stream.concat(replicas.stream(), Stream.of(added)).toList());
+    }
+
     /** Returns this group with the member in the given state, if the member is a replica. */
     ShardGroupImage marked(MemberImage member, ReplicaState state, Lsn nextFloor) {
         return new ShardGroupImage(

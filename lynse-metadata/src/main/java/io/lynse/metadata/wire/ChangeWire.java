@@ -64,6 +64,13 @@ public final class ChangeWire {
             }
             case MetadataRecord.MinActiveMembersSet(int minimum) ->
                     out.setMinActiveMembersSet(minimum);
+            case MetadataRecord.HostChanged(var host) -> out.setHostChanged(HostWire.host(host));
+            case MetadataRecord.HostForgotten(var name) -> out.setHostForgotten(name);
+            case MetadataRecord.ReplicaPlaced(var group, var uri, long serial) ->
+                    out.getReplicaPlacedBuilder()
+                            .setGroup(group.value())
+                            .setUri(uri)
+                            .setSerial(serial);
             case MetadataRecord.NodeBound(var group, var uri, var node) ->
                     out.getNodeBoundBuilder()
                             .setGroup(group.value())
@@ -141,6 +148,14 @@ public final class ChangeWire {
                                     .toList());
             case MIN_ACTIVE_MEMBERS_SET ->
                     new MetadataRecord.MinActiveMembersSet(message.getMinActiveMembersSet());
+            case HOST_CHANGED ->
+                    new MetadataRecord.HostChanged(HostWire.host(message.getHostChanged()));
+            case HOST_FORGOTTEN -> new MetadataRecord.HostForgotten(message.getHostForgotten());
+            case REPLICA_PLACED -> {
+                var placed = message.getReplicaPlaced();
+                yield new MetadataRecord.ReplicaPlaced(
+                        new ShardGroupId(placed.getGroup()), placed.getUri(), placed.getSerial());
+            }
             case NODE_BOUND -> {
                 var bound = message.getNodeBound();
                 yield new MetadataRecord.NodeBound(

@@ -79,6 +79,20 @@ public final class CommandWire {
                             .setMember(promote(group, member, expected, seen))
                             .setUri(uri);
             case Command.SetMinActiveMembers(int minimum) -> out.setSetMinActiveMembers(minimum);
+            case Command.RegisterHost(var host) -> out.setRegisterHost(HostWire.host(host));
+            case Command.DrainHost(var name, boolean draining) ->
+                    out.getDrainHostBuilder().setName(name).setDraining(draining);
+            case Command.ForgetHost(var name) -> out.setForgetHost(name);
+            case Command.PlaceReplica(var group, var host, long version) ->
+                    out.getPlaceReplicaBuilder()
+                            .setGroup(group.value())
+                            .setHost(host)
+                            .setVersion(version);
+            case Command.RetireReplica(var group, var uri, long version) ->
+                    out.getRetireReplicaBuilder()
+                            .setGroup(group.value())
+                            .setUri(uri)
+                            .setVersion(version);
             case Command.BindNode(var group, var uri, var node) ->
                     out.getBindNodeBuilder()
                             .setGroup(group.value())
@@ -183,6 +197,22 @@ public final class CommandWire {
                                             seen));
             case SET_MIN_ACTIVE_MEMBERS ->
                     new Command.SetMinActiveMembers(message.getSetMinActiveMembers());
+            case REGISTER_HOST ->
+                    new Command.RegisterHost(HostWire.host(message.getRegisterHost()));
+            case DRAIN_HOST ->
+                    new Command.DrainHost(
+                            message.getDrainHost().getName(), message.getDrainHost().getDraining());
+            case FORGET_HOST -> new Command.ForgetHost(message.getForgetHost());
+            case PLACE_REPLICA -> {
+                var place = message.getPlaceReplica();
+                yield new Command.PlaceReplica(
+                        new ShardGroupId(place.getGroup()), place.getHost(), place.getVersion());
+            }
+            case RETIRE_REPLICA -> {
+                var retire = message.getRetireReplica();
+                yield new Command.RetireReplica(
+                        new ShardGroupId(retire.getGroup()), retire.getUri(), retire.getVersion());
+            }
             case BIND_NODE -> {
                 var bind = message.getBindNode();
                 yield new Command.BindNode(

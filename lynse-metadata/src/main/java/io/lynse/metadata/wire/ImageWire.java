@@ -67,6 +67,7 @@ public final class ImageWire {
         image.coordinators()
                 .values()
                 .forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
+        if (image.topology() != null) out.setTopology(HostWire.topology(image.topology()));
         return out.build();
     }
 
@@ -98,7 +99,8 @@ public final class ImageWire {
                 groups,
                 message.getNextCollectionId(),
                 lease(message.getLease()),
-                coordinators);
+                coordinators,
+                message.hasTopology() ? HostWire.topology(message.getTopology()) : null);
     }
 
     static MetadataCollection collection(CollectionImage collection) {

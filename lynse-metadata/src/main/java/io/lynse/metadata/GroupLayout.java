@@ -1,0 +1,116 @@
+package io.lynse.metadata;
+
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.ShardGroupId;
+
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Spreads the groups of a new cluster over its hosts, and a new collection over the groups. */
+final class GroupLayout {
+
+    static final long FIRST_SERIAL = 1;
+
+    private GroupLayout() {}
+
+    /**
+     * Returns the groups of a new cluster. Their members have consecutive serials from {@link
+     * #FIRST_SERIAL}. Between any two ingest hosts, the member counts differ by at most one, and so
+     * do the primary counts.
+     */
+    static List<ShardGroupImage> initialGroups(Topology topology, int groupCount) {
+        if (groupCount < 1 || groupCount > Decision.GROUPS_MAX) {
+            throw new IllegalArgumentException(
+                    "cluster.groups must be between 1 and "
+                            + Decision.GROUPS_MAX
+                            + ": "
+                            + groupCount);
+        }
+        List<HostImage> ring = alternateZones(topology.hostsWith(HostRole.INGEST));
+        if (ring.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no node can store data: add ingest to cluster.roles of at least one node");
+        }
+        int size = Math.min(topology.replicationFactor(), ring.size());
+        // Each group takes the next hosts on the ring, so groups start only at multiples of the
+        // stride. Shifting the primary after each cycle of starts gives every host its share.
+        int stride = BigInteger.valueOf(size).gcd(BigInteger.valueOf(ring.size())).intValue();
+        int groupsPerCycle = ring.size() / stride;
+        var groups = new ArrayList<ShardGroupImage>();
+        for (int number = 0; number < groupCount; number++) {
+            var id = new ShardGroupId(String.format(Locale.ROOT, "g%02d", number));
+            var members = new ArrayList<MemberImage>();
+            for (int slot = number * size; slot < (number + 1) * size; slot++) {
+                members.add(ring.get(slot % ring.size()).newMember(id, FIRST_SERIAL + slot));
+            }
+            MemberImage primary = members.remove((number / groupsPerCycle) % stride);
+            List<ReplicaImage> replicas =
+                    members.stream()
+                            .map(member -> new ReplicaImage(member, ReplicaState.STALE))
+                            .toList();
+            groups.add(new ShardGroupImage(id, primary, new Epoch(1), 1, replicas));
+        }
+        return groups;
+    }
+
+    /** Orders hosts so that neighbours are in different zones, as far as the zone sizes allow. */
+    private static List<HostImage> alternateZones(List<HostImage> hosts) {
+        var zoneSizes = new HashMap<String, Integer>();
+        var rankInZone = new HashMap<HostImage, Integer>();
+        hosts.forEach(host -> rankInZone.put(host, zoneSizes.merge(host.zone(), 1, Integer::sum)));
+        return hosts.stream()
+                .sorted(
+                        Comparator.comparingInt(
+                                        (HostImage host) -> rankInZone.getOrDefault(host, 0))
+                                .thenComparing(HostImage::zone))
+                .toList();
+    }
+
+    /**
+     * Returns the groups for a new collection, in the image's order. Without a topology these are
+     * all groups. With a topology there is one group per ingest host, because each further group
+     * adds a graph search to every query. The groups with the fewest collections are chosen, and
+     * among those, groups with primaries on different hosts.
+     */
+    static List<ShardGroupId> groupsForNewCollection(ClusterImage image) {
+        Topology topology = image.topology();
+        if (topology == null) return List.copyOf(image.groups().keySet());
+        Map<ShardGroupId, Integer> collections = new HashMap<>();
+        for (CollectionImage collection : image.collections().values()) {
+            collection.table().groups().forEach(id -> collections.merge(id, 1, Integer::sum));
+        }
+        Map<ShardGroupId, String> primaryHosts = new HashMap<>();
+        image.groups()
+                .forEach(
+                        (id, group) ->
+                                topology.hostOf(group.primary().uri())
+                                        .ifPresent(host -> primaryHosts.put(id, host.name())));
+        Map<String, Integer> chosenPerHost = new HashMap<>();
+        Comparator<ShardGroupId> preferred =
+                Comparator.comparingInt((ShardGroupId id) -> collections.getOrDefault(id, 0))
+                        .thenComparingInt(
+                                id ->
+                                        chosenPerHost.getOrDefault(
+                                                primaryHosts.getOrDefault(id, ""), 0))
+                        .thenComparing(ShardGroupId::value);
+        int count =
+                Math.clamp(
+                        topology.hostsWith(HostRole.INGEST).size(),
+                        1,
+                        Math.min(image.groups().size(), image.bucketCount()));
+        var unused = new HashSet<>(image.groups().keySet());
+        for (int i = 0; i < count; i++) {
+            ShardGroupId best = unused.stream().min(preferred).orElseThrow();
+            unused.remove(best);
+            chosenPerHost.merge(primaryHosts.getOrDefault(best, ""), 1, Integer::sum);
+        }
+        return image.groups().keySet().stream().filter(id -> !unused.contains(id)).toList();
+    }
+}

@@ -1,0 +1,80 @@
+package io.lynse.metadata.wire;
+
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.wire.v1.HostEntry;
+import io.lynse.wire.v1.MetadataTopology;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Converts {@link HostImage} and {@link Topology} to and from protobuf. Decoding throws
+ * IllegalArgumentException for a malformed message.
+ */
+public final class HostWire {
+
+    private HostWire() {}
+
+    public static HostEntry host(HostImage host) {
+        return HostEntry.newBuilder()
+                .setName(host.name())
+                .setNodeId(host.nodeId().value())
+                .setUri(host.uri())
+                .addAllRoles(roles(host.roles()))
+                .setZone(host.zone())
+                .setDraining(host.draining())
+                .build();
+    }
+
+    public static HostImage host(HostEntry message) {
+        return new HostImage(
+                message.getName(),
+                new NodeId(message.getNodeId()),
+                message.getUri(),
+                roles(message.getRolesList()),
+                message.getZone(),
+                message.getDraining());
+    }
+
+    /** Returns the names of the roles, in declaration order. */
+    public static List<String> roles(Set<HostRole> roles) {
+        return roles.stream().sorted().map(HostRole::toString).toList();
+    }
+
+    public static Set<HostRole> roles(List<String> names) {
+        Set<HostRole> roles = EnumSet.noneOf(HostRole.class);
+        for (String name : names) {
+            roles.add(
+                    HostRole.parse(name)
+                            .orElseThrow(
+                                    () ->
+                                            new IllegalArgumentException(
+                                                    "unknown node role '"
+                                                            + name
+                                                            + "'; the sender may run a newer"
+                                                            + " version")));
+        }
+        return roles;
+    }
+
+    static MetadataTopology topology(Topology topology) {
+        return MetadataTopology.newBuilder()
+                .setReplicationFactor(topology.replicationFactor())
+                .addAllSeeds(topology.seeds())
+                .setNextSerial(topology.nextSerial())
+                .addAllHosts(topology.hosts().values().stream().map(HostWire::host).toList())
+                .build();
+    }
+
+    static Topology topology(MetadataTopology message) {
+        return Topology.of(
+                message.getReplicationFactor(),
+                message.getSeedsList(),
+                message.getNextSerial(),
+                message.getHostsList().stream().map(HostWire::host).toList());
+    }
+}
