@@ -56,6 +56,7 @@ public final class AddressChangeService {
     public ShardGroupImage move(
             ShardGroupId id, NodeAddress from, NodeAddress to, Deadline deadline) {
         ShardGroupImage group = GroupLookup.requireGroup(authority, id, deadline);
+        GroupLookup.requireManualPlacement(authority.image(), "to", to);
         List<String> uris = group.members().stream().map(MemberImage::uri).toList();
         boolean alreadyMoved = !uris.contains(from.uri()) && uris.contains(to.uri());
         if (alreadyMoved

@@ -7,6 +7,7 @@ import io.lynse.coordinator.shardclient.ProbeOutcome;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
@@ -57,6 +58,31 @@ final class GroupLookup {
                                                                 group.members().stream()
                                                                         .map(MemberImage::uri)
                                                                         .toList()))));
+    }
+
+    /**
+     * Checks that an operator may put a member at this address.
+     *
+     * @throws LynseException Conflict if the cluster places its members automatically;
+     *     InvalidArgument for {@code field} if the address is hosted
+     */
+    static void requireManualPlacement(ClusterImage image, String field, NodeAddress node) {
+        if (image.topology() != null) {
+            throw conflict(
+                    "this cluster places its replicas automatically: start another node to add"
+                            + " capacity, or run `lynse cluster drain NODE` to move replicas off a"
+                            + " node");
+        }
+        if (node.isHosted()) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            field,
+                            field
+                                    + ": "
+                                    + node
+                                    + " is not the address of a shard node: "
+                                    + NodeAddress.EXPECTED));
+        }
     }
 
     /**

@@ -40,6 +40,7 @@ final class JoinValidator {
             ShardGroupId group,
             ClusterImage image,
             Deadline deadline) {
+        GroupLookup.requireManualPlacement(image, field, node);
         boolean isMember =
                 image.groups().values().stream()
                         .flatMap(known -> known.members().stream())

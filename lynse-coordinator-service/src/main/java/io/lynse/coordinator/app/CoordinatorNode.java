@@ -19,6 +19,7 @@ import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.DepartedNodePruner;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
 import io.lynse.coordinator.health.PendingAlarms;
@@ -124,6 +125,12 @@ public class CoordinatorNode {
     @Bean
     ClusterHealth clusterHealth() {
         return new ClusterHealth();
+    }
+
+    @Bean
+    DepartedNodePruner departedNodePruner(
+            MetadataAuthority authority, ShardClients shards, ClusterHealth clusterHealth) {
+        return new DepartedNodePruner(authority, shards, clusterHealth);
     }
 
     @Bean

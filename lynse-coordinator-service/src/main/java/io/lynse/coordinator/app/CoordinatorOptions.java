@@ -258,7 +258,7 @@ public final class CoordinatorOptions {
 
     private static List<NodeAddress> addresses(String source, List<String> texts) {
         try {
-            return texts.stream().map(NodeAddress::parse).toList();
+            return texts.stream().map(NodeAddress::parseHttp).toList();
         } catch (IllegalArgumentException invalid) {
             throw new SettingsException(source + ": " + invalid.getMessage());
         }

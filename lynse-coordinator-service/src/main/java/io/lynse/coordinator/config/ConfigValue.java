@@ -116,7 +116,7 @@ public record ConfigValue(String path, @Nullable JsonNode node) {
     public NodeAddress address() {
         if (!isText()) throw invalid(NodeAddress.EXPECTED + ", got " + describe());
         try {
-            return NodeAddress.parse(requiredText());
+            return NodeAddress.parseHttp(requiredText());
         } catch (IllegalArgumentException malformed) {
             throw invalid(String.valueOf(malformed.getMessage()));
         }

@@ -12,10 +12,11 @@ import io.lynse.model.cluster.ShardGroupId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * The latest probe results for each member address and each shard group. Only the group monitors
- * write to it; any thread may read it.
+ * and {@link DepartedNodePruner} write to it; any thread may read it.
  */
 public final class ClusterHealth {
 
@@ -51,6 +52,11 @@ public final class ClusterHealth {
 
     public void put(GroupStatus status) {
         groups.put(status.group(), status);
+    }
+
+    /** Discards the status of every member whose URI matches. */
+    void removeNodesIf(Predicate<String> uris) {
+        nodes.keySet().removeIf(uris);
     }
 
     /** Returns the node's status, or empty before its first probe. */

@@ -27,7 +27,8 @@ import java.util.concurrent.TimeUnit;
  * Probes a node: sends the group's assignment and receives the node's status.
  *
  * <p>The probe uses gRPC and falls back to HTTP, where {@code GET /healthz} at least shows whether
- * the process is alive. The result also selects the transport for other calls to the node.
+ * the process is alive. The result also selects the transport for other calls to the node. A hosted
+ * member is probed over gRPC only.
  */
 public interface NodeProbe {
 
@@ -51,6 +52,7 @@ public interface NodeProbe {
                         .build();
         return (uri, assignment, timeout) -> {
             ShardClient node = shards.at(uri);
+            if (node.address().isHosted()) return probeHosted(node, assignment, timeout);
             // Both attempts must fit in one interval, and the transport that last worked gets the
             // larger share. HTTP always gets its full share, so that a pause of this process during
             // the gRPC attempt is not mistaken for an unresponsive node.
@@ -75,6 +77,28 @@ public interface NodeProbe {
                 case ProbeOutcome.NoResponse failed ->
                         probeOverHttp(http, node, assignment, failed, httpTimeout);
             };
+        };
+    }
+
+    /**
+     * Probes a hosted member. If the host's gRPC port refuses connections, the process is down. A
+     * member that its running host has not created yet is unresponsive.
+     */
+    private static ProbeResult probeHosted(
+            ShardClient member, GroupAssignment assignment, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        NodeAddress address = member.address();
+        return switch (member.probe(assignment, Transport.GRPC, deadline)) {
+            case ProbeOutcome.Responded(NodeReport report) -> new ProbeResult.Responded(report, "");
+            case ProbeOutcome.Rejected(NodeState state, String reason) ->
+                    new ProbeResult.Rejected(state, reason);
+            // The channel may report a refusal from before the host restarted, so check the port.
+            case ProbeOutcome.NoResponse failed
+                    when failed.contact() != Contact.NONE
+                            && !deadline.passed()
+                            && TcpProbe.isRefused(address.host(), address.grpcPort()) ->
+                    connectionRefused();
+            case ProbeOutcome.NoResponse failed -> new ProbeResult.Unresponsive(failed.reason());
         };
     }
 

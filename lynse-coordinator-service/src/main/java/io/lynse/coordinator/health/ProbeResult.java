@@ -25,7 +25,7 @@ public sealed interface ProbeResult {
      */
     record Rejected(NodeState state, String reason) implements ProbeResult {}
 
-    /** The host refused connections to both of the node's ports. */
+    /** The host refused connections to all of the node's ports. */
     record ConnectionRefused(String reason) implements ProbeResult {}
 
     record Unresponsive(String reason) implements ProbeResult {}

@@ -60,8 +60,8 @@ public interface MetadataAuthority extends AutoCloseable {
     }
 
     /**
-     * Returns the addresses of the metadata owners as {@code http://host:port}, to which primaries
-     * send their requests. Empty if there are none.
+     * Returns the addresses of the metadata owners as {@code http://host:port} or as host URIs, to
+     * which primaries send their requests. Empty if there are none.
      */
     List<String> owners();
 

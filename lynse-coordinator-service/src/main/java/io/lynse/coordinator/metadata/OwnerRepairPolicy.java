@@ -61,11 +61,7 @@ final class OwnerRepairPolicy {
                                     + current.owners().size()
                                     + " metadata owners, an even number: one is missing"));
         }
-        long healthy =
-                conditions.values().stream()
-                        .filter(OwnerCondition.Healthy.class::isInstance)
-                        .count();
-        if (healthy <= current.owners().size() / 2) {
+        if (!hasHealthyMajority(current, states)) {
             long lost = conditions.values().stream().filter(OwnerRepairPolicy::isLost).count();
             boolean quorumLost = current.owners().size() - lost <= current.owners().size() / 2;
             if (!current.isSingle()) {
@@ -87,6 +83,17 @@ final class OwnerRepairPolicy {
         return new Diagnosis(
                 problems,
                 incomplete ? addMissingOwner(current, states, addable).orElse(null) : null);
+    }
+
+    static boolean hasHealthyMajority(CommittedOwners current, Map<String, OwnerState> states) {
+        long healthy =
+                current.owners().stream()
+                        .filter(
+                                owner ->
+                                        OwnerCondition.of(owner, current, states)
+                                                instanceof OwnerCondition.Healthy)
+                        .count();
+        return healthy > current.owners().size() / 2;
     }
 
     private static boolean isLost(OwnerCondition condition) {

@@ -10,7 +10,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
-import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,8 +32,9 @@ import java.util.function.Supplier;
 
 /**
  * Polls all nodes and reports the status of the metadata owners. On the leader, it also applies the
- * repair that {@link OwnerRepairPolicy} proposes. Operator changes go through this class too, so
- * only one change runs at a time.
+ * repair that {@link OwnerRepairPolicy} proposes or, in a cluster with a topology, the change that
+ * {@link VoterPolicy} proposes. Operator changes go through this class too, so only one change runs
+ * at a time.
  */
 public final class OwnerSupervisor implements AutoCloseable {
 
@@ -55,6 +57,8 @@ public final class OwnerSupervisor implements AutoCloseable {
     private volatile OwnersStatus status = OwnersStatus.UNKNOWN;
     // The last logged status; guarded by changeLock.
     private OwnersStatus loggedStatus = OwnersStatus.UNKNOWN;
+    // The time of each unresponsive owner's first failed poll; guarded by changeLock.
+    private final Map<OwnerState.Owner, Long> unresponsiveSinceNanos = new HashMap<>();
 
     /**
      * Creates the controller.
@@ -109,7 +113,10 @@ public final class OwnerSupervisor implements AutoCloseable {
                 throw new LynseException(
                         new LynseError.Unavailable("no metadata owner responds", CALL_TIMEOUT));
             }
-            apply(OwnerSelection.of(owners, current, nodes(), result.states()), lease, deadline);
+            apply(
+                    OwnerSelection.of(owners, current, candidates(image.get()), result.states()),
+                    lease,
+                    deadline);
             poll();
             return status;
         } finally {
@@ -182,11 +189,11 @@ public final class OwnerSupervisor implements AutoCloseable {
             OwnerRepairPolicy.Diagnosis finding) {}
 
     private PollResult poll() {
-        Set<NodeAddress> nodes = nodes();
+        ClusterImage cluster = image.get();
+        Set<NodeAddress> nodes = nodes(cluster);
         Map<String, OwnerState> states = query(nodes);
         CommittedOwners current =
-                CommittedOwners.newest(image.get().clusterId(), states.values())
-                        .orElse(lastCommitted);
+                CommittedOwners.newest(cluster.clusterId(), states.values()).orElse(lastCommitted);
         if (current == null) {
             status =
                     new OwnersStatus(
@@ -200,15 +207,21 @@ public final class OwnerSupervisor implements AutoCloseable {
                     null, states, new OwnerRepairPolicy.Diagnosis(status.problems(), null));
         }
         lastCommitted = current;
+        Topology topology = cluster.topology();
         OwnerRepairPolicy.Diagnosis finding =
-                OwnerRepairPolicy.decide(
-                        current, states, nodes.stream().map(NodeAddress::grpcAddress).toList());
+                topology == null
+                        ? OwnerRepairPolicy.decide(
+                                current,
+                                states,
+                                nodes.stream().map(NodeAddress::grpcAddress).toList())
+                        : VoterPolicy.decide(
+                                current, states, topology, trackUnresponsive(current, states));
         status =
                 OwnersStatus.of(
                         current,
                         finding.problems(),
                         states,
-                        configured,
+                        topology == null ? configured : null,
                         address ->
                                 nodes.stream()
                                         .filter(node -> node.grpcAddress().equals(address))
@@ -216,6 +229,20 @@ public final class OwnerSupervisor implements AutoCloseable {
                                         .orElse(null));
         logChanges(status);
         return new PollResult(current, states, finding);
+    }
+
+    /** Records which owners failed this poll, and returns how long each has been unresponsive. */
+    private Map<OwnerState.Owner, Duration> trackUnresponsive(
+            CommittedOwners current, Map<String, OwnerState> states) {
+        long now = System.nanoTime();
+        var durations = new HashMap<OwnerState.Owner, Duration>();
+        for (OwnerState.Owner owner : current.owners()) {
+            if (states.containsKey(owner.address())) continue;
+            long since = unresponsiveSinceNanos.computeIfAbsent(owner, _ -> now);
+            durations.put(owner, Duration.ofNanos(now - since));
+        }
+        unresponsiveSinceNanos.keySet().retainAll(durations.keySet());
+        return durations;
     }
 
     private void logChanges(OwnersStatus current) {
@@ -235,14 +262,23 @@ public final class OwnerSupervisor implements AutoCloseable {
         if (!current.warnings().equals(before.warnings())) current.warnings().forEach(log::warn);
     }
 
-    private Set<NodeAddress> nodes() {
-        var nodes = new LinkedHashSet<>(configured);
-        nodes.addAll(others);
-        image.get().groups().values().stream()
-                .flatMap(group -> group.members().stream())
-                .map(MemberImage::uri)
-                .map(NodeAddress::parse)
-                .forEach(nodes::add);
+    private Set<NodeAddress> candidates(ClusterImage cluster) {
+        var known = new LinkedHashSet<>(configured);
+        known.addAll(others);
+        return OwnerCandidates.of(cluster, known);
+    }
+
+    /**
+     * Returns the nodes to poll. A forgotten host is not a candidate, but votes until it is
+     * replaced.
+     */
+    private Set<NodeAddress> nodes(ClusterImage cluster) {
+        Set<NodeAddress> candidates = candidates(cluster);
+        CommittedOwners committed = lastCommitted;
+        if (cluster.topology() == null || committed == null) return candidates;
+        boolean secure = candidates.stream().anyMatch(NodeAddress::secure);
+        var nodes = new LinkedHashSet<>(candidates);
+        committed.owners().forEach(owner -> nodes.add(NodeAddress.ofHost(owner.address(), secure)));
         return nodes;
     }
 
@@ -267,7 +303,7 @@ public final class OwnerSupervisor implements AutoCloseable {
     }
 
     private void apply(OwnerChange change, LeaseEpoch lease, Deadline deadline) {
-        Set<NodeAddress> nodes = nodes();
+        Set<NodeAddress> nodes = nodes(image.get());
         for (OwnerState.Owner newOwner : change.joining()) {
             clientFor(newOwner, nodes)
                     .join(change.group(), List.of(), deadline.atMost(CALL_TIMEOUT));

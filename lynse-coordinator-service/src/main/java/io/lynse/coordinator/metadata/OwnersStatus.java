@@ -49,14 +49,15 @@ public record OwnersStatus(List<OwnerInfo> owners, List<Problem> problems, List<
     /**
      * Builds the status from a poll.
      *
-     * @param configured the owners in this coordinator's configuration
+     * @param configured the owners in this coordinator's configuration, or null if the cluster
+     *     selects its owners automatically
      * @param nodes resolves a gRPC address to a node
      */
     static OwnersStatus of(
             CommittedOwners current,
             List<Problem> problems,
             Map<String, OwnerState> states,
-            List<NodeAddress> configured,
+            @Nullable List<NodeAddress> configured,
             Function<String, @Nullable NodeAddress> nodes) {
         var infos = new ArrayList<OwnerInfo>();
         for (OwnerState.Owner owner : current.owners()) {
@@ -70,7 +71,8 @@ public record OwnersStatus(List<OwnerInfo> owners, List<Problem> problems, List<
                             state == null ? null : state.node(),
                             state == null ? RaftRole.NONE : state.role()));
         }
-        return new OwnersStatus(infos, problems, warnings(current, configured));
+        return new OwnersStatus(
+                infos, problems, configured == null ? List.of() : warnings(current, configured));
     }
 
     private static List<String> warnings(CommittedOwners current, List<NodeAddress> configured) {

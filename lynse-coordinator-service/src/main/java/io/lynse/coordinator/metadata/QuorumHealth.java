@@ -108,12 +108,8 @@ public record QuorumHealth(
         return nodes.stream()
                 .filter(node -> owner.address().equals(node.grpcAddress()))
                 .findFirst()
-                // All nodes use TLS, or none.
-                .orElseGet(
-                        () ->
-                                NodeAddress.ofGrpc(
-                                        owner.address(),
-                                        nodes.stream().anyMatch(NodeAddress::secure)));
+                .or(() -> nodes.stream().findFirst().map(node -> node.peerAt(owner.address())))
+                .orElseGet(() -> NodeAddress.ofGrpc(owner.address(), false));
     }
 
     private static Owner owner(

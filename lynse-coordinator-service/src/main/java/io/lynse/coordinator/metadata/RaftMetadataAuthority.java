@@ -6,8 +6,6 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
-import io.lynse.metadata.MemberImage;
-import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -116,15 +113,11 @@ public final class RaftMetadataAuthority implements MetadataAuthority {
     }
 
     /**
-     * Returns all nodes that could be owners. That includes members added since startup, and the
-     * configuration may list none.
+     * Returns all nodes that could be owners. That includes members and hosts added since startup,
+     * and the configuration may list none.
      */
     private Set<NodeAddress> nodes() {
-        var all = new LinkedHashSet<>(nodes);
-        for (ShardGroupImage group : image().groups().values()) {
-            for (MemberImage member : group.members()) all.add(NodeAddress.parse(member.uri()));
-        }
-        return all;
+        return OwnerCandidates.of(image(), nodes);
     }
 
     @Override

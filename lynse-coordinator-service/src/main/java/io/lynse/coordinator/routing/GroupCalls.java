@@ -2,6 +2,7 @@ package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.EntryOutcome;
+import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -94,7 +95,8 @@ public final class GroupCalls implements AutoCloseable {
     /** Runs a call other than a write on the primary, with retries. */
     public <T> T onPrimary(
             ShardGroupId group, Duration attemptTimeout, Deadline deadline, Attempt<T> attempt) {
-        return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, done(attempt));
+        return writes.callWithRetry(
+                group, Needs.THIS_MEMBER, attemptTimeout, deadline, _ -> false, done(attempt));
     }
 
     private static <T> PrimaryCalls.Attempt<EntryOutcome<T>> done(Attempt<T> attempt) {
@@ -118,7 +120,8 @@ public final class GroupCalls implements AutoCloseable {
             Duration attemptTimeout,
             Deadline deadline,
             Attempt<EntryOutcome<T>> attempt) {
-        return writes.callWithRetry(group, attemptTimeout, deadline, _ -> false, attempt);
+        return writes.callWithRetry(
+                group, Needs.ACTIVE_MEMBERS, attemptTimeout, deadline, _ -> false, attempt);
     }
 
     /**
@@ -134,6 +137,7 @@ public final class GroupCalls implements AutoCloseable {
             Attempt<EntryOutcome<T>> attempt) {
         return writes.callWithRetry(
                 group,
+                Needs.ACTIVE_MEMBERS,
                 attemptTimeout,
                 deadline,
                 error -> error instanceof LynseError.NotFound,

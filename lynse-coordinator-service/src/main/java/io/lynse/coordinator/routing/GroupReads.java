@@ -4,6 +4,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.ReadAttempts.Next;
 import io.lynse.coordinator.routing.ReadAttempts.Requirement;
 import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.coordinator.shardclient.ShardClient;
@@ -202,7 +203,7 @@ final class GroupReads {
                     caller.call(
                             new GroupFence(group.id(), fence.epoch()),
                             member.uri(),
-                            replaceable,
+                            replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
                             node -> attempt.run(node, fence, attemptDeadline));
             counts.recordServed(member.equals(group.primary()));
             return new Outcome.Succeeded<>(result);

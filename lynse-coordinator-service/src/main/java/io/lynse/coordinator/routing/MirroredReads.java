@@ -1,6 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ReadFence;
 import io.lynse.coordinator.shardclient.ReadFence.ReadConsistency;
 import io.lynse.error.LynseException;
@@ -141,7 +142,7 @@ final class MirroredReads {
             caller.call(
                     new GroupFence(id, group.epoch()),
                     replica.uri(),
-                    true,
+                    Needs.ANY_MEMBER,
                     node -> read.run(node, fence, Deadline.after(READ_TIMEOUT)));
         } catch (LynseException ignored) {
             // Ignore the failure. The client already has its result.

@@ -4,6 +4,7 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.shardclient.GroupFence;
 import io.lynse.coordinator.shardclient.InFlightCalls;
 import io.lynse.coordinator.shardclient.InFlightCalls.Call;
+import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.shardclient.Transport;
@@ -15,6 +16,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -68,14 +70,23 @@ final class NodeCaller implements AutoCloseable {
     /**
      * Makes one call to one node.
      *
-     * @param replaceable whether to cancel the call as soon as the node becomes unresponsive
+     * @param needs determines which unresponsive members cause the call to be cancelled
      */
-    <T> T call(GroupFence fence, String uri, boolean replaceable, Function<ShardClient, T> call) {
+    <T> T call(GroupFence fence, String uri, Needs needs, Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
         return inFlight.run(
-                new Call(fence, uri, node.transport(), replaceable),
+                new Call(fence, uri, node.transport(), needs),
                 this::shouldCancel,
                 () -> call.apply(node));
+    }
+
+    /** Returns why the group cannot commit a write now; see {@link WriteAdmission}. */
+    Optional<LynseError> writeRejection(ClusterImage image, ShardGroupId group) {
+        // A killed process closes its connections before the next probe detects the failure.
+        return WriteAdmission.rejection(
+                image,
+                group,
+                uri -> failureReports.isUnresponsive(uri) || !shards.at(uri).isConnected());
     }
 
     /** Reports a failed attempt to the health monitor. */
@@ -140,17 +151,23 @@ final class NodeCaller implements AutoCloseable {
      *   <li>The group has a new epoch, so the node will reject the call or is hung.
      *   <li>The node's gRPC port has become unreachable, so the next attempt must use HTTP.
      *   <li>The node is unresponsive, and another member can serve the call.
+     *   <li>The call is a write, and too few members respond to commit it.
      * </ul>
      */
     private boolean shouldCancel(Call call) {
-        ShardGroupImage group = authority.image().groups().get(call.fence().group());
+        ClusterImage image = authority.image();
+        ShardGroupImage group = image.groups().get(call.fence().group());
         boolean superseded = group != null && group.epoch().compareTo(call.fence().epoch()) > 0;
         boolean transportChanged =
                 call.transport() == Transport.GRPC
                         && shards.at(call.uri()).transport() == Transport.HTTP;
         return superseded
                 || transportChanged
-                || call.replaceable() && failureReports.isUnresponsive(call.uri());
+                || switch (call.needs()) {
+                    case ANY_MEMBER -> failureReports.isUnresponsive(call.uri());
+                    case THIS_MEMBER -> false;
+                    case ACTIVE_MEMBERS -> writeRejection(image, call.fence().group()).isPresent();
+                };
     }
 
     @Override

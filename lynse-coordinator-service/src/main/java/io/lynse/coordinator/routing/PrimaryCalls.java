@@ -4,6 +4,7 @@ import io.lynse.coordinator.routing.WriteAttempts.Next;
 import io.lynse.coordinator.routing.WriteAttempts.Verdict;
 import io.lynse.coordinator.shardclient.EntryOutcome;
 import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.coordinator.shardclient.InFlightCalls.Needs;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -14,6 +15,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -58,17 +60,19 @@ final class PrimaryCalls {
      */
     <T> T callWithRetry(
             ShardGroupId group,
+            Needs needs,
             Duration attemptTimeout,
             Deadline deadline,
             Predicate<LynseError> isFinal,
             Attempt<EntryOutcome<T>> attempt) {
         try (var request = caller.slowRequestLog().begin(group)) {
-            return callWithRetry(group, attemptTimeout, deadline, isFinal, attempt, request);
+            return callWithRetry(group, needs, attemptTimeout, deadline, isFinal, attempt, request);
         }
     }
 
     private <T> T callWithRetry(
             ShardGroupId group,
+            Needs needs,
             Duration attemptTimeout,
             Deadline deadline,
             Predicate<LynseError> isFinal,
@@ -89,6 +93,15 @@ final class PrimaryCalls {
         ClusterImage image = caller.image();
         LynseError failure;
         while (true) {
+            if (needs == Needs.ACTIVE_MEMBERS) {
+                image =
+                        awaitAdmission(
+                                group,
+                                image,
+                                attempts,
+                                attempts.mayBeAppended() ? deadline : retryDeadline,
+                                request);
+            }
             switch (attempts.next(image.group(group))) {
                 case Next.Send(MemberImage primary, var epoch) -> {
                     Verdict verdict;
@@ -108,7 +121,7 @@ final class PrimaryCalls {
                                 caller.call(
                                         fence,
                                         primary.uri(),
-                                        false,
+                                        needs,
                                         node ->
                                                 attempt.run(
                                                         node,
@@ -159,6 +172,36 @@ final class PrimaryCalls {
                     !attempts.mayBeAppended()
                             && deadline.remainingNanos() < ATTEMPT_TIME_MIN.toNanos();
             if (tooLateToRetry) throw new LynseException(finalError(group, attempts, failure));
+        }
+    }
+
+    /**
+     * Waits until enough members respond to commit a write, and returns the image at that time.
+     *
+     * @throws LynseException after {@link WriteAdmission#WAIT_MAX}: Unavailable, or OutcomeUnknown
+     *     if an earlier attempt may have been appended
+     */
+    private ClusterImage awaitAdmission(
+            ShardGroupId group,
+            ClusterImage known,
+            WriteAttempts attempts,
+            Deadline deadline,
+            SlowRequestLog.Request request) {
+        Deadline wait = deadline.atMost(WriteAdmission.WAIT_MAX);
+        ClusterImage image = known;
+        while (true) {
+            Optional<LynseError> rejection = caller.writeRejection(image, group);
+            if (rejection.isEmpty()) return image;
+            request.recordFailure(rejection.get());
+            // An attempt just before the deadline could time out, with an unknown outcome.
+            if (wait.remainingNanos() < 2 * ATTEMPT_TIME_MIN.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new LynseException(
+                        attempts.mayBeAppended()
+                                ? finalError(group, attempts, rejection.get())
+                                : rejection.get());
+            }
+            image = caller.awaitNewer(image, ATTEMPT_TIME_MIN, wait);
         }
     }
 

@@ -36,9 +36,18 @@ public final class InFlightCalls {
      * Describes a call.
      *
      * @param transport the transport of the call
-     * @param replaceable whether another node could serve the call, as for most reads
      */
-    public record Call(GroupFence fence, String uri, Transport transport, boolean replaceable) {}
+    public record Call(GroupFence fence, String uri, Transport transport, Needs needs) {}
+
+    /** The members that a call needs in order to succeed. */
+    public enum Needs {
+        /** Another member could serve the call, as for most reads. */
+        ANY_MEMBER,
+        /** Only the called member can serve the call. */
+        THIS_MEMBER,
+        /** The call is a write, which needs {@code min_active_members} members. */
+        ACTIVE_MEMBERS
+    }
 
     /**
      * Runs the work in a cancellable context. If it is cancelled, its calls fail as if the

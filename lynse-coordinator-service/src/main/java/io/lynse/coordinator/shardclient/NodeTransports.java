@@ -1,33 +1,68 @@
 package io.lynse.coordinator.shardclient;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.model.Deadline;
+import io.lynse.model.cluster.HostedUri;
 import io.lynse.wire.v1.ShardGrpc;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gRPC and HTTP transports to one node, and the one currently in use (see {@link Transport}).
+ * The gRPC and HTTP transports to one node, and the one currently in use (see {@link Transport}). A
+ * hosted member has only gRPC, on a channel that it shares with its host's other members.
  * Thread-safe.
  */
-final class NodeTransports implements AutoCloseable {
+final class NodeTransports {
+
+    private static final Metadata.Key<String> MEMBER =
+            Metadata.Key.of(HostedUri.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private final ManagedChannel grpc;
     private final ShardGrpc.ShardBlockingV2Stub grpcStub;
-    private final ShardGrpc.ShardBlockingV2Stub httpStub;
+    private final ShardGrpc.@Nullable ShardBlockingV2Stub httpStub;
     private volatile Transport current = Transport.GRPC;
 
-    NodeTransports(ManagedChannel grpc, HttpChannel http) {
+    private NodeTransports(ManagedChannel grpc, Channel calls, @Nullable HttpChannel http) {
         this.grpc = grpc;
-        this.grpcStub = ShardGrpc.newBlockingV2Stub(grpc);
-        this.httpStub = ShardGrpc.newBlockingV2Stub(http);
+        this.grpcStub = ShardGrpc.newBlockingV2Stub(calls);
+        this.httpStub = http == null ? null : ShardGrpc.newBlockingV2Stub(http);
+    }
+
+    static NodeTransports toShardNode(ManagedChannel grpc, HttpChannel http) {
+        return new NodeTransports(grpc, grpc, http);
+    }
+
+    /**
+     * Returns the transport to a hosted member.
+     *
+     * @param member the member's name, or empty for the host itself
+     */
+    static NodeTransports toHosted(ManagedChannel host, String member) {
+        var headers = new Metadata();
+        if (!member.isEmpty()) headers.put(MEMBER, member);
+        return new NodeTransports(
+                host,
+                ClientInterceptors.intercept(
+                        host, MetadataUtils.newAttachHeadersInterceptor(headers)),
+                null);
     }
 
     Transport current() {
         return current;
+    }
+
+    /** See {@link ShardClient#isConnected}. */
+    boolean isConnected() {
+        return grpc.getState(true) == ConnectivityState.READY;
     }
 
     ManagedChannel grpc() {
@@ -41,8 +76,11 @@ final class NodeTransports implements AutoCloseable {
                 && grpc.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             grpc.resetConnectBackoff();
         }
-        return (transport == Transport.GRPC ? grpcStub : httpStub)
-                .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+        ShardGrpc.ShardBlockingV2Stub stub = transport == Transport.GRPC ? grpcStub : httpStub;
+        if (stub == null) {
+            throw new IllegalArgumentException("a hosted member has no HTTP transport");
+        }
+        return stub.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Returns how far the connection got for a call that has just failed with this status. */
@@ -61,6 +99,9 @@ final class NodeTransports implements AutoCloseable {
 
     /** See {@link ShardClient#updateTransport}. */
     void updateTransport(ProbeOutcome outcome, boolean httpResponded) {
+        // One hosted member's probe must not reset the channel that the other members use. The
+        // keepalive detects a half-open connection to a host.
+        if (httpStub == null) return;
         // The node is healthy, so the gRPC connection may be half-open, for example behind a
         // firewall that drops packets. Make the next call reconnect.
         if (httpResponded
@@ -69,10 +110,5 @@ final class NodeTransports implements AutoCloseable {
             grpc.enterIdle();
         }
         current = current.afterProbe(outcome, httpResponded);
-    }
-
-    @Override
-    public void close() {
-        grpc.shutdownNow();
     }
 }

@@ -60,14 +60,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Client for one shard node. It uses gRPC, or HTTP while the gRPC port is unreachable; the prober
- * selects the transport through {@link #updateTransport}. Every call blocks until it gets a
- * response or its deadline passes, so callers run on virtual threads.
+ * Client for one shard node or hosted member. It uses gRPC, or HTTP while a shard node's gRPC port
+ * is unreachable; the prober selects the transport through {@link #updateTransport}. Every call
+ * blocks until it gets a response or its deadline passes, so callers run on virtual threads.
  *
  * <p>Failures are thrown as {@link LynseException}, with either the node's error or the transport
  * failure as classified by {@link CallErrors}.
  */
-public final class ShardClient implements AutoCloseable {
+public final class ShardClient {
 
     private static final Logger log = LoggerFactory.getLogger(ShardClient.class);
 
@@ -107,6 +107,14 @@ public final class ShardClient implements AutoCloseable {
     /** Returns the transport that calls currently use. */
     public Transport transport() {
         return transports.current();
+    }
+
+    /**
+     * Returns whether the gRPC connection is open, and starts connecting if it is idle. Never
+     * blocks.
+     */
+    public boolean isConnected() {
+        return transports.isConnected();
     }
 
     /**
@@ -467,11 +475,10 @@ public final class ShardClient implements AutoCloseable {
      * Returns a client for this node in its role as a metadata owner. That client uses only gRPC.
      */
     public OwnerClient owner() {
-        return new OwnerClient(address, transports.grpc());
+        return new OwnerClient(address.process(), transports.grpc());
     }
 
-    @Override
-    public void close() {
-        transports.close();
+    HostClient host() {
+        return new HostClient(address.process(), transports.grpc());
     }
 }

@@ -17,17 +17,21 @@ import io.netty.channel.ChannelOption;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Holds one client, with its channels, per node. Clients are created on first use and kept until
- * this object is closed. Thread-safe.
+ * Holds one client per address and one gRPC channel per process, so the members of a host share a
+ * connection. Clients are created on first use. Thread-safe.
  */
 public final class ShardClients implements AutoCloseable {
 
@@ -52,16 +56,18 @@ public final class ShardClients implements AutoCloseable {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Map<String, ShardClient> clients = new ConcurrentHashMap<>();
-    private final Function<NodeAddress, ManagedChannel> channels;
+    // By process address; guarded by this.
+    private final Map<NodeAddress, ManagedChannel> channels = new HashMap<>();
+    private final Function<NodeAddress, ManagedChannel> channelFactory;
     private final HttpChannel.Resources http;
     private final ExecutorService callbacks;
     private volatile Consumer<String> connectionLostListener = _ -> {};
 
     private ShardClients(
-            Function<NodeAddress, ManagedChannel> channels,
+            Function<NodeAddress, ManagedChannel> channelFactory,
             HttpChannel.Resources http,
             ExecutorService callbacks) {
-        this.channels = channels;
+        this.channelFactory = channelFactory;
         this.http = http;
         this.callbacks = callbacks;
     }
@@ -112,41 +118,96 @@ public final class ShardClients implements AutoCloseable {
      * @param uri the member's URI, as written in the cluster image
      */
     public ShardClient at(String uri) {
-        return clients.computeIfAbsent(
-                uri,
-                key -> {
-                    NodeAddress address = NodeAddress.parse(key);
-                    ManagedChannel channel = channels.apply(address);
-                    watchConnection(key, channel);
-                    return new ShardClient(
-                            address, new NodeTransports(channel, new HttpChannel(address, http)));
-                });
+        ShardClient known = clients.get(uri);
+        return known != null ? known : createClient(uri);
+    }
+
+    /**
+     * Returns the client for a host's own service.
+     *
+     * @throws IllegalArgumentException if the URI is not a {@code grpc://} or {@code grpcs://} URI
+     */
+    public HostClient host(String hostUri) {
+        ShardClient client = at(hostUri);
+        if (!client.address().isHosted()) {
+            throw new IllegalArgumentException(
+                    "'"
+                            + hostUri
+                            + "' is not the URI of a host: expected grpc://HOST:PORT or"
+                            + " grpcs://HOST:PORT");
+        }
+        return client.host();
+    }
+
+    private synchronized ShardClient createClient(String uri) {
+        ShardClient known = clients.get(uri);
+        if (known != null) return known;
+        NodeAddress address = NodeAddress.parse(uri);
+        ManagedChannel channel = channels.computeIfAbsent(address.process(), this::openChannel);
+        String member = address.member();
+        var client =
+                new ShardClient(
+                        address,
+                        member == null
+                                ? NodeTransports.toShardNode(
+                                        channel, new HttpChannel(address, http))
+                                : NodeTransports.toHosted(channel, member));
+        clients.put(uri, client);
+        return client;
+    }
+
+    private ManagedChannel openChannel(NodeAddress process) {
+        ManagedChannel channel = channelFactory.apply(process);
+        watchConnection(process, channel);
+        return channel;
+    }
+
+    /**
+     * Discards the clients whose URI matches, and closes each channel that has no client left.
+     * Calls in progress can complete.
+     */
+    public synchronized void removeIf(Predicate<String> uris) {
+        if (!clients.keySet().removeIf(uris)) return;
+        var unused = new HashSet<>(channels.keySet());
+        clients.values().forEach(client -> unused.remove(client.address().process()));
+        unused.forEach(process -> Objects.requireNonNull(channels.remove(process)).shutdown());
     }
 
     /**
      * Sets the listener for lost connections.
      *
      * @param listener receives a node's address as soon as a connection to it closes, even if no
-     *     call is in progress; must not block
+     *     call is in progress; for a host, receives the address of each member; must not block
      */
     public void onConnectionLost(Consumer<String> listener) {
         connectionLostListener = listener;
     }
 
-    private void watchConnection(String uri, ManagedChannel channel) {
+    private void watchConnection(NodeAddress process, ManagedChannel channel) {
         ConnectivityState state = channel.getState(false);
         if (state == ConnectivityState.SHUTDOWN) return;
         channel.notifyWhenStateChanged(
                 state,
                 () -> {
-                    if (state == ConnectivityState.READY) connectionLostListener.accept(uri);
-                    watchConnection(uri, channel);
+                    if (state == ConnectivityState.READY) reportConnectionLost(process);
+                    watchConnection(process, channel);
+                });
+    }
+
+    private void reportConnectionLost(NodeAddress process) {
+        clients.forEach(
+                (uri, client) -> {
+                    NodeAddress address = client.address();
+                    boolean isHost = address.isHosted() && address.equals(process);
+                    if (!isHost && address.process().equals(process)) {
+                        connectionLostListener.accept(uri);
+                    }
                 });
     }
 
     @Override
-    public void close() {
-        clients.values().forEach(ShardClient::close);
+    public synchronized void close() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
         http.close();
         callbacks.shutdownNow();
     }

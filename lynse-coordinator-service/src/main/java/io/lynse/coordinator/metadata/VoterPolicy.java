@@ -1,0 +1,164 @@
+package io.lynse.coordinator.metadata;
+
+import io.lynse.coordinator.metadata.OwnerRepairPolicy.Diagnosis;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.coordinator.shardclient.OwnerState;
+import io.lynse.coordinator.shardclient.OwnerState.Owner;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.HostRole;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Selects the Raft voters of a cluster with a topology. One change is made at a time, and only
+ * while a majority is healthy. In order of priority:
+ *
+ * <ol>
+ *   <li>The repairs of {@link OwnerRepairPolicy} apply.
+ *   <li>A voter is replaced if it has been unresponsive for {@link #REPLACE_AFTER}, or if its host
+ *       is draining, is forgotten or has lost the META role.
+ *   <li>The group grows to three voters from three META hosts on, and to five from five on.
+ * </ol>
+ *
+ * <p>A voter without a replacement stays, because removing it would not let the group tolerate more
+ * failures.
+ */
+final class VoterPolicy {
+
+    /** Long enough for a restart, which should not change the Raft membership. */
+    static final Duration REPLACE_AFTER = Duration.ofSeconds(60);
+
+    private static final int VOTERS_MAX = 5;
+
+    private VoterPolicy() {}
+
+    /**
+     * Diagnoses the voters and selects the next change.
+     *
+     * @param states the state of every responding host, by gRPC address
+     * @param unresponsiveFor how long each unresponsive voter has been unresponsive
+     */
+    static Diagnosis decide(
+            CommittedOwners current,
+            Map<String, OwnerState> states,
+            Topology topology,
+            Map<Owner, Duration> unresponsiveFor) {
+        List<HostImage> eligible =
+                topology.hostsWith(HostRole.META).stream()
+                        .filter(host -> !host.draining())
+                        .toList();
+        List<Owner> staying =
+                current.owners().stream()
+                        .filter(voter -> eligible.stream().anyMatch(host -> isAt(host, voter)))
+                        .filter(
+                                voter ->
+                                        unresponsiveFor
+                                                        .getOrDefault(voter, Duration.ZERO)
+                                                        .compareTo(REPLACE_AFTER)
+                                                < 0)
+                        .toList();
+        List<Owner> spares = spares(current, states, eligible, staying);
+        Diagnosis repair =
+                OwnerRepairPolicy.decide(
+                        current, states, spares.stream().map(Owner::address).toList());
+        if (repair.change() != null || !OwnerRepairPolicy.hasHealthyMajority(current, states)) {
+            return repair;
+        }
+        return new Diagnosis(repair.problems(), replaceOrGrow(current, states, staying, spares));
+    }
+
+    private static @Nullable OwnerChange replaceOrGrow(
+            CommittedOwners current,
+            Map<String, OwnerState> states,
+            List<Owner> staying,
+            List<Owner> spares) {
+        if (spares.isEmpty()) return null;
+        // An unresponsive voter goes first, because the group already lacks its vote.
+        Owner leaving =
+                current.owners().stream()
+                        .filter(voter -> !staying.contains(voter))
+                        .min(Comparator.comparing(voter -> states.containsKey(voter.address())))
+                        .orElse(null);
+        if (leaving != null) {
+            Owner spare = spares.getFirst();
+            return OwnerChange.swap(current, leaving, spare, mustJoin(spare, states));
+        }
+        int voters = current.owners().size();
+        int available = Math.min(VOTERS_MAX, voters + spares.size());
+        int target = available % 2 == 0 ? available - 1 : available;
+        if (target <= voters) return null;
+        List<Owner> added = spares.subList(0, target - voters);
+        var wanted = new ArrayList<>(current.owners());
+        wanted.addAll(added);
+        return OwnerChange.of(
+                current, wanted, added.stream().filter(spare -> mustJoin(spare, states)).toList());
+    }
+
+    /**
+     * Returns the hosts that can become voters now, best first. Each is from the zone with the
+     * fewest voters so far. Ties are broken by name.
+     */
+    private static List<Owner> spares(
+            CommittedOwners current,
+            Map<String, OwnerState> states,
+            List<HostImage> eligible,
+            List<Owner> staying) {
+        var remaining = new ArrayList<HostImage>();
+        var selected = new ArrayList<HostImage>();
+        for (HostImage host : eligible) {
+            if (staying.stream().anyMatch(voter -> isAt(host, voter))) selected.add(host);
+            if (canBecomeVoter(host, current, states)) remaining.add(host);
+        }
+        var spares = new ArrayList<Owner>();
+        while (!remaining.isEmpty()) {
+            HostImage best =
+                    remaining.stream()
+                            .min(
+                                    Comparator.comparingLong(
+                                                    (HostImage host) ->
+                                                            countInZone(selected, host.zone()))
+                                            .thenComparing(HostImage::name))
+                            .orElseThrow();
+            remaining.remove(best);
+            selected.add(best);
+            spares.add(new Owner(best.nodeId(), address(best)));
+        }
+        return spares;
+    }
+
+    private static long countInZone(List<HostImage> hosts, String zone) {
+        return hosts.stream().filter(host -> host.zone().equals(zone)).count();
+    }
+
+    private static boolean canBecomeVoter(
+            HostImage host, CommittedOwners current, Map<String, OwnerState> states) {
+        OwnerState state = states.get(address(host));
+        return state != null
+                && state.node().equals(host.nodeId())
+                && state.raftGroup().map(current.group()::equals).orElse(true)
+                && current.owners().stream()
+                        .noneMatch(
+                                voter -> isAt(host, voter) || voter.node().equals(host.nodeId()));
+    }
+
+    /** A former voter has stopped Raft, and must join the group again. */
+    private static boolean mustJoin(Owner spare, Map<String, OwnerState> states) {
+        OwnerState state = states.get(spare.address());
+        return state == null || state.group() == null || state.closed();
+    }
+
+    private static boolean isAt(HostImage host, Owner voter) {
+        return address(host).equals(voter.address());
+    }
+
+    private static String address(HostImage host) {
+        return NodeAddress.parse(host.uri()).grpcAddress();
+    }
+}

@@ -1,0 +1,86 @@
+package io.lynse.coordinator.shardclient;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.wire.HostWire;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.wire.v1.DescribeHostRequest;
+import io.lynse.wire.v1.HostGrpc;
+import io.lynse.wire.v1.HostReport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
+
+/** A client for the service that a host provides about itself. Thread-safe. */
+public final class HostClient {
+
+    private final NodeAddress address;
+    private final ManagedChannel channel;
+
+    HostClient(NodeAddress address, ManagedChannel channel) {
+        this.address = address;
+        this.channel = channel;
+    }
+
+    /**
+     * Returns the host's status. Blocks until a response or the deadline.
+     *
+     * @param applicant a host to announce to this host, or null
+     * @param dialBack a HOST:PORT that the host should dial and identify, or null
+     * @throws LynseException the host's error, or a transport failure as classified by {@link
+     *     CallErrors}
+     */
+    public HostStatus describe(
+            @Nullable HostImage applicant, @Nullable String dialBack, Deadline deadline) {
+        var request = DescribeHostRequest.newBuilder();
+        if (applicant != null) request.setApplicant(HostWire.host(applicant));
+        if (dialBack != null) request.setDialBack(dialBack);
+        // Reconnect to a restarted host immediately, instead of waiting for gRPC's backoff.
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+        try {
+            return status(
+                    HostGrpc.newBlockingV2Stub(channel)
+                            .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
+                            .describe(request.build()));
+        } catch (StatusException | StatusRuntimeException failed) {
+            throw CallErrors.of(address, CallErrors.Kind.READ, failed);
+        } catch (IllegalArgumentException malformed) {
+            throw new LynseException(
+                    new LynseError.Internal(
+                            address + " sent an invalid status: " + malformed.getMessage()),
+                    malformed);
+        }
+    }
+
+    private static HostStatus status(HostReport report) {
+        return new HostStatus(
+                report.getName(),
+                new NodeId(report.getNodeId()),
+                report.getSeedsList(),
+                HostWire.roles(report.getRolesList()),
+                report.getZone(),
+                report.getClusterId(),
+                report.getGroups(),
+                report.getReplicationFactor(),
+                report.getVersion(),
+                report.getStopping(),
+                report.getMembersList(),
+                report.getApplicantsList().stream().map(HostWire::host).toList(),
+                report.getDialBackNodeId().isEmpty()
+                        ? null
+                        : new NodeId(report.getDialBackNodeId()),
+                report.getCallerAddress(),
+                report.getDiskFreeBytes(),
+                report.getHeapUsedBytes(),
+                report.getCpuLoad());
+    }
+}

@@ -1,0 +1,51 @@
+package io.lynse.coordinator.shardclient;
+
+import io.lynse.metadata.HostImage;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The status that a host reports about itself.
+ *
+ * @param nodeId the id of the host's data directory
+ * @param clusterId the host's cluster, or empty if it has not joined one
+ * @param groups the configured number of shard groups
+ * @param version the host's software version
+ * @param stopping whether the host is shutting down
+ * @param members the names of the hosted members
+ * @param applicants the hosts that have announced themselves to this host
+ * @param dialBackNodeId the id of the host at the requested dial-back address, or null if none was
+ *     requested or the dial failed
+ * @param callerAddress the caller's IP address as the host sees it
+ */
+public record HostStatus(
+        String name,
+        NodeId nodeId,
+        List<String> seeds,
+        Set<HostRole> roles,
+        String zone,
+        String clusterId,
+        int groups,
+        int replicationFactor,
+        String version,
+        boolean stopping,
+        List<String> members,
+        List<HostImage> applicants,
+        @Nullable NodeId dialBackNodeId,
+        String callerAddress,
+        long diskFreeBytes,
+        long heapUsedBytes,
+        double cpuLoad) {
+
+    public HostStatus {
+        seeds = List.copyOf(seeds);
+        roles = Set.copyOf(roles);
+        members = List.copyOf(members);
+        applicants = List.copyOf(applicants);
+    }
+}
