@@ -204,6 +204,17 @@ class CoordinatorOptionsTest {
     }
 
     @Test
+    void ownersMustNotBeHosts() {
+        assertThatThrownBy(
+                        () ->
+                                parse(
+                                        ClusterConfig.NONE,
+                                        Map.of(),
+                                        "--metadata-owners=grpc://a:9400"))
+                .hasMessageContaining(NodeAddress.EXPECTED);
+    }
+
+    @Test
     void aConfigOrOwnersAreRequired() {
         assertThatThrownBy(() -> new CoordinatorOptions().cluster(Map.of()))
                 .isInstanceOf(SettingsException.class)

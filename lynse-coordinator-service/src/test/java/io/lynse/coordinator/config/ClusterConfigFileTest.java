@@ -126,6 +126,12 @@ class ClusterConfigFileTest {
                             "\"metadata_owners\": [\"http://o:1\"], \"metadata\":"
                                     + " \"http://other:1\""));
 
+    @Test
+    void rejectsHostedAddress() {
+        assertThatThrownBy(() -> withKey("\"metadata_owners\": [\"grpc://o:9400\"]"))
+                .hasMessageContaining(NodeAddress.EXPECTED);
+    }
+
     @ParameterizedTest(name = "{0}")
     @FieldSource("OWNERS")
     void readsOwnersInEveryForm(String key) {
