@@ -1,10 +1,12 @@
 package io.lynse.cli;
 
 import io.lynse.cli.adopt.Adoption;
+import io.lynse.cli.adopt.AdoptionPrinter;
 import io.lynse.cli.client.LynseClient;
 
 import org.jspecify.annotations.Nullable;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -17,6 +19,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -220,37 +223,31 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "adopt",
             description =
-                    "Copies the collections of a standalone node into the cluster. If it is"
-                            + " interrupted, run it again to resume.")
+                    "Copies the collections of a standalone node or of another cluster into the"
+                            + " cluster. If it is interrupted, run it again to resume.")
     int adopt(
             @Parameters(
                             paramLabel = "URI",
                             description =
-                                    "http://HOST:PORT of the source node, which is not modified")
-                    URI node,
+                                    "http://HOST:PORT of the source, which is not modified: a"
+                                            + " standalone node, or any coordinator of a cluster")
+                    URI source,
             @Option(
-                            names = "--node-key",
+                            names = {"--source-key", "--node-key"},
                             paramLabel = "KEY",
-                            description = "the source node's API key, if required")
-                    @Nullable String nodeKey) {
-        try (var from = new LynseClient(node, nodeKey, ADOPTION_CALL_TIMEOUT);
+                            description = "the source's API key, if required")
+                    @Nullable String sourceKey) {
+        CommandLine line = spec.commandLine();
+        if (!List.of("http", "https")
+                        .contains(String.valueOf(source.getScheme()).toLowerCase(Locale.ROOT))
+                || source.getHost() == null) {
+            throw new ParameterException(
+                    line.getSubcommands().get("adopt"),
+                    "URI must have the form http://HOST:PORT or https://HOST:PORT");
+        }
+        try (var from = new LynseClient(source, sourceKey, ADOPTION_CALL_TIMEOUT);
                 var to = new LynseClient(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
-            PrintWriter out = spec.commandLine().getOut();
-            new Adoption(
-                            from,
-                            to,
-                            result -> {
-                                out.printf(
-                                        "%s/%s: %,d rows copied, %,d already present, %,d deleted"
-                                                + " rows skipped%n",
-                                        result.collection().database(),
-                                        result.collection().collection(),
-                                        result.copied(),
-                                        result.existing(),
-                                        result.deleted());
-                                out.flush();
-                            })
-                    .run();
+            new Adoption(from, to, new AdoptionPrinter(line.getOut(), line.getErr())).run();
             return 0;
         }
     }

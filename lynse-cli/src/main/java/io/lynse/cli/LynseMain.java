@@ -1,5 +1,6 @@
 package io.lynse.cli;
 
+import io.lynse.cli.adopt.AdoptionFailedException;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DatasetException;
@@ -72,6 +73,8 @@ public final class LynseMain implements Runnable {
             throws Exception {
         switch (failure) {
             case CommandFailedException error ->
+                    command.getErr().println("lynse: " + error.getMessage());
+            case AdoptionFailedException error ->
                     command.getErr().println("lynse: " + error.getMessage());
             case HttpStatusException error ->
                     command.getErr().println("lynse: " + error.getMessage());

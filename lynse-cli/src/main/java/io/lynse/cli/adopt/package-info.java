@@ -1,4 +1,4 @@
-/** Copies the data of a standalone node into a cluster. */
+/** Copies the data of a standalone node or of a whole cluster into a cluster. */
 @NullMarked
 package io.lynse.cli.adopt;
 

@@ -87,13 +87,17 @@ public final class LynseClient implements AutoCloseable {
     }
 
     /** Like {@link #call}, but retries matching failures through {@link Retry#run}. */
-    public void callWithRetry(
+    public JsonNode callWithRetry(
             String path, Map<String, ?> body, Predicate<HttpStatusException> retryable) {
-        Retry.run(retryable, () -> call(path, body));
+        return Retry.get(retryable, () -> call(path, body));
     }
 
     public List<String> databases() {
-        return params(exchange(request("/list_databases").GET().build()))
+        HttpRequest request = request("/list_databases").GET().build();
+        return params(
+                        Retry.get(
+                                HttpStatusException::isRetryableIfIdempotent,
+                                () -> exchange(request)))
                 .path("databases")
                 .valueStream()
                 .map(JsonNode::stringValue)

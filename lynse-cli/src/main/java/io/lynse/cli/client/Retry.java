@@ -2,6 +2,7 @@ package io.lynse.cli.client;
 
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Retries a call for up to one minute. */
 public final class Retry {
@@ -19,11 +20,20 @@ public final class Retry {
      *     the timeout expires
      */
     public static void run(Predicate<HttpStatusException> retryable, Runnable call) {
+        get(
+                retryable,
+                () -> {
+                    call.run();
+                    return true;
+                });
+    }
+
+    /** Like {@link #run}, but returns the result of the call that succeeds. */
+    static <T> T get(Predicate<HttpStatusException> retryable, Supplier<T> call) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
-                call.run();
-                return;
+                return call.get();
             } catch (HttpStatusException failure) {
                 if (!retryable.test(failure) || System.nanoTime() > deadline) throw failure;
             }

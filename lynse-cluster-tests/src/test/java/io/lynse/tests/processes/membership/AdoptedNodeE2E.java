@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tests {@code bin/lynse cluster adopt}, which copies the data of a standalone node into a cluster.
+ * Tests {@code bin/lynse cluster adopt}, which copies the data of a standalone node or of a whole
+ * cluster.
  */
 @ExtendWith(SharedServers.class)
 class AdoptedNodeE2E {
@@ -50,7 +51,7 @@ class AdoptedNodeE2E {
     @Test
     void copiesRowsFieldsAndIndexWithoutOverwritingNewerRows() throws IOException {
         loadData(node);
-        assertThat(adopt())
+        assertThat(adopt(node, cluster))
                 .contains(
                         "grown/packages: "
                                 + String.format("%,d", ROWS)
@@ -85,7 +86,7 @@ class AdoptedNodeE2E {
                                 List.of(Map.of("newer", true)))));
         cluster.call("/delete", with(Map.of("ids", List.of(8))));
         node.call("/add", with(Map.of("ids", List.of("late"), "vectors", List.of(List.of(9, 9)))));
-        assertThat(adopt())
+        assertThat(adopt(node, cluster))
                 .contains(
                         "grown/packages: 1 rows copied, "
                                 + String.format("%,d", ROWS)
@@ -93,6 +94,39 @@ class AdoptedNodeE2E {
         assertThat(rows(cluster, List.of(7)).at("/2/0/newer").asBoolean()).isTrue();
         assertThat(cluster.call("/list_deleted_ids", PACKAGES).path("ids").toString())
                 .isEqualTo("[8]");
+    }
+
+    /** The destination is the standalone node, which has the same routes as a second cluster. */
+    @Test
+    void copiesAWholeClusterThroughItsCoordinatorAndResumes() throws IOException {
+        loadData(cluster);
+        // The state after an interrupted run: the collection exists and has some of the rows.
+        node.call("/create_database", Map.of("database_name", "grown"));
+        node.call("/required_collection", with(Map.of("dim", 2, "dtypes", "float16")));
+        JsonNode copied = rows(cluster, List.of(3, 1_700));
+        node.call(
+                "/add",
+                with(
+                        Map.of(
+                                "vectors",
+                                copied.path(0),
+                                "ids",
+                                copied.path(1),
+                                "fields",
+                                copied.path(2))));
+
+        assertThat(adopt(cluster, node))
+                .contains(
+                        "(100%)",
+                        "grown/packages: %,d rows copied, 2 already present, 1 deleted"
+                                .formatted(ROWS - 2),
+                        "grown/not-used-yet: 0 rows copied");
+        var ids = new ArrayList<Object>(List.of("named"));
+        for (int row = 0; row < ROWS - 1; row++) ids.add(row);
+        assertThat(rows(node, ids)).isEqualTo(rows(cluster, ids));
+        assertThat(node.call("/collection_shape", PACKAGES).at("/shape/0").asInt()).isEqualTo(ROWS);
+        assertThat(node.call("/index_mode", PACKAGES).path("index_mode").asString())
+                .isEqualTo("FLAT-L2");
     }
 
     private static void loadData(Api api) throws IOException {
@@ -124,14 +158,14 @@ class AdoptedNodeE2E {
     }
 
     /** Runs the command and returns its output. */
-    private String adopt() throws IOException {
+    private static String adopt(Api source, Api destination) throws IOException {
         Path directory = Repository.freshDirectory("adopt");
         LynseProcess command =
                 LynseProcess.start(
                         "adopt",
                         directory,
                         Map.of(),
-                        List.of("cluster", "adopt", node.base(), "--url", cluster.base()));
+                        List.of("cluster", "adopt", source.base(), "--url", destination.base()));
         assertThat(command.awaitExit()).as(command::output).isZero();
         return command.output();
     }

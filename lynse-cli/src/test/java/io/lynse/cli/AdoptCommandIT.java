@@ -1,0 +1,247 @@
+package io.lynse.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.cli.demo.StubCoordinator;
+import io.lynse.cli.demo.StubCoordinator.Request;
+import io.lynse.cli.demo.StubCoordinator.Response;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Tests {@code cluster adopt} with a coordinator as the source. */
+class AdoptCommandIT {
+
+    private static final JsonMapper JSON = JsonMapper.shared();
+    private static final int ROWS = 2_500; // three batches
+    private static final List<Integer> LIVE_IDS = IntStream.range(0, ROWS).boxed().toList();
+    private static final List<String> ROW_READS =
+            List.of("/list_deleted_ids", "/query", "/read_by_only_id");
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+    private final List<Integer> storedIds = Collections.synchronizedList(new ArrayList<>());
+    private StubCoordinator source;
+    private StubCoordinator destination;
+
+    @BeforeEach
+    void start() throws IOException {
+        source =
+                new StubCoordinator()
+                        .on("/list_databases", _ -> ok("databases", List.of("db")))
+                        .on("/show_collections", _ -> ok("collections", List.of("c")))
+                        .on(
+                                "/get_collection_config",
+                                _ ->
+                                        ok(
+                                                "config",
+                                                Map.of(
+                                                        "dim",
+                                                        1,
+                                                        "description",
+                                                        "text",
+                                                        "bucket_count",
+                                                        64)))
+                        .on("/list_deleted_ids", _ -> ok("ids", List.of(ROWS)))
+                        .on("/query", _ -> ok("result", IntStream.rangeClosed(0, ROWS).toArray()))
+                        .on("/read_by_only_id", AdoptCommandIT::read)
+                        .on("/index_mode", _ -> ok("index_mode", "HNSW-L2"));
+        destination =
+                new StubCoordinator()
+                        .on("/create_database", _ -> Response.ok("{}"))
+                        .on("/required_collection", _ -> Response.ok("{}"))
+                        .on("/query", _ -> ok("result", List.copyOf(storedIds)))
+                        .on("/add", this::add)
+                        .on("/index_mode", _ -> ok("index_mode", "FLAT-IP"))
+                        .on("/build_index", _ -> Response.ok("{}"));
+    }
+
+    @AfterEach
+    void stop() {
+        source.close();
+        destination.close();
+    }
+
+    @Test
+    void copiesLiveRowsAndPrintsProgress() {
+        assertThat(adopt()).as("%s", err).isZero();
+        assertThat(storedIds).isEqualTo(LIVE_IDS);
+        assertThat(
+                        bodies(destination, "/required_collection")
+                                .getFirst()
+                                .path("description")
+                                .asString())
+                .isEqualTo("text");
+        assertThat(bodies(destination, "/add").getLast().at("/fields/0/n").asInt())
+                .isEqualTo(2_000);
+        assertThat(out.toString().lines())
+                .containsExactly(
+                        "db/c: %,d rows copied, 0 already present, 1 deleted rows skipped"
+                                .formatted(ROWS));
+        assertThat(err.toString())
+                .containsSubsequence("(0%)", "(40%)", "(80%)", "(100%)", "indexing db/c: HNSW-L2");
+    }
+
+    @Test
+    void resumesAfterABatchThatOnlySomeGroupsWrote() {
+        var batches = new AtomicInteger();
+        destination.on(
+                "/add",
+                request -> {
+                    if (batches.incrementAndGet() != 2) return add(request);
+                    ids(request, "ids").stream().filter(id -> id % 2 == 0).forEach(storedIds::add);
+                    return Response.error(
+                            504, "{\"code\":\"partial_write\",\"error\":\"in part\"}");
+                });
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(err.toString()).contains("destination", "504", "resume").doesNotContain("\tat ");
+        assertThat(storedIds).hasSize(1_500);
+
+        assertThat(adopt()).isZero();
+        assertThat(storedIds.stream().sorted().toList()).isEqualTo(LIVE_IDS);
+        assertThat(err.toString()).contains("(60%)");
+    }
+
+    @Test
+    void resumesAtTheIndexBuild() {
+        destination.on("/build_index", failOnce(409, _ -> Response.ok("{}")));
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(adopt()).isZero();
+        assertThat(storedIds).isEqualTo(LIVE_IDS);
+        assertThat(bodies(destination, "/build_index"))
+                .extracting(body -> body.path("index_mode").asString())
+                .containsExactly("HNSW-L2", "HNSW-L2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503, 504})
+    void retriesReadsDuringAFailoverInTheSource(int status) {
+        source.on("/list_databases", failOnce(status, _ -> ok("databases", List.of("db"))))
+                .on("/read_by_only_id", failOnce(status, AdoptCommandIT::read));
+        assertThat(adopt()).as("%s", err).isZero();
+        assertThat(storedIds).isEqualTo(LIVE_IDS);
+    }
+
+    @Test
+    void readsACoordinatorWithStrongConsistency() {
+        assertThat(adopt()).isZero();
+        for (String path : ROW_READS) {
+            assertThat(bodies(source, path))
+                    .extracting(body -> body.path("consistency").asString())
+                    .containsOnly("strong");
+        }
+    }
+
+    @Test
+    void readsANodeWithDefaultConsistency() {
+        source.on("/get_collection_config", _ -> ok("config", Map.of("dim", 1)));
+        assertThat(adopt()).isZero();
+        for (String path : ROW_READS) {
+            assertThat(bodies(source, path))
+                    .isNotEmpty()
+                    .noneMatch(body -> body.has("consistency"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--source-key", "--node-key"})
+    void eachSideReceivesOnlyItsOwnKey(String flag) {
+        assertThat(adopt(flag, "old", "--api-key", "new")).isZero();
+        assertThat(source.requests())
+                .extracting(request -> request.headers().get("Authorization"))
+                .containsOnly("Bearer old");
+        assertThat(destination.requests())
+                .extracting(request -> request.headers().get("Authorization"))
+                .containsOnly("Bearer new");
+    }
+
+    @Test
+    void failureNamesTheSource() {
+        source.on("/list_databases", _ -> Response.error(401, "{\"error\":\"wrong key\"}"));
+        assertThat(adopt()).isEqualTo(1);
+        assertThat(err.toString()).contains("source", "401");
+        assertThat(destination.requests()).isEmpty();
+    }
+
+    @Test
+    void sourceWithoutSchemeIsAUsageError() {
+        assertThat(run("localhost:" + source.uri().getPort())).isEqualTo(2);
+        assertThat(err.toString()).contains("http://HOST:PORT").doesNotContain("\tat ");
+    }
+
+    private static Response read(Request request) {
+        List<Integer> ids = ids(request, "id");
+        return ok(
+                "item",
+                List.of(
+                        ids.stream().map(id -> List.of(id)).toList(),
+                        ids,
+                        ids.stream().map(id -> Map.of("n", id)).toList()));
+    }
+
+    private Response add(Request request) {
+        storedIds.addAll(ids(request, "ids"));
+        return Response.ok("{}");
+    }
+
+    private static List<Integer> ids(Request request, String key) {
+        return JSON.readTree(request.text())
+                .path(key)
+                .valueStream()
+                .map(JsonNode::intValue)
+                .toList();
+    }
+
+    private static List<JsonNode> bodies(StubCoordinator server, String path) {
+        return server.requests().stream()
+                .filter(request -> request.path().equals(path))
+                .map(request -> JSON.readTree(request.text()))
+                .toList();
+    }
+
+    private static Response ok(String key, Object value) {
+        return Response.ok(JSON.writeValueAsString(Map.of(key, value)));
+    }
+
+    private static Function<Request, Response> failOnce(
+            int status, Function<Request, Response> afterwards) {
+        var failed = new AtomicBoolean();
+        return request ->
+                failed.getAndSet(true)
+                        ? afterwards.apply(request)
+                        : Response.error(status, "{\"error\":\"not now\"}");
+    }
+
+    private int adopt(String... options) {
+        return run(source.uri().toString(), options);
+    }
+
+    private int run(String sourceUri, String... options) {
+        var arguments =
+                new ArrayList<>(
+                        List.of("cluster", "adopt", sourceUri, "--url=" + destination.uri()));
+        arguments.addAll(List.of(options));
+        return LynseMain.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments.toArray(String[]::new));
+    }
+}
