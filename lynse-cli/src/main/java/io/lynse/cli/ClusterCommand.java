@@ -2,6 +2,7 @@ package io.lynse.cli;
 
 import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.adopt.AdoptionPrinter;
+import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ final class ClusterCommand implements Runnable {
     /** Allows time for an index build. */
     private static final Duration ADOPTION_CALL_TIMEOUT = Duration.ofMinutes(10);
 
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
+
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
@@ -43,9 +46,9 @@ final class ClusterCommand implements Runnable {
             names = "--url",
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
-            defaultValue = "http://127.0.0.1:7637",
-            description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
-    private URI url = URI.create("http://127.0.0.1:7637");
+            description = "the URL of any coordinator or equal node; default ${DEFAULT-VALUE}")
+    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
+    private URI url;
 
     @Option(
             names = "--api-key",
@@ -221,6 +224,55 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(
+            name = "drain",
+            description =
+                    "Moves all primaries and replicas off a node, and waits until the node hosts"
+                            + " nothing. Requires a cluster of equal nodes.")
+    int drain(
+            @Parameters(paramLabel = "NODE", description = "the node's cluster.node_id")
+                    String node,
+            @Option(names = "--no-wait", description = "start the drain and return immediately")
+                    boolean noWait,
+            @Option(
+                            names = "--cancel",
+                            description = "end the drain, so that the node receives replicas again")
+                    boolean cancel)
+            throws InterruptedException {
+        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+            if (cancel) {
+                postNodeCommand(client, "drain", Map.of("node", node, "cancel", true));
+                print("drain of " + node + " cancelled");
+                return 0;
+            }
+            postNodeCommand(client, "drain", Map.of("node", node));
+            print(
+                    "draining "
+                            + node
+                            + ". To cancel, run: lynse cluster drain "
+                            + node
+                            + " --cancel");
+            if (!noWait) {
+                new DrainMonitor(client, node, DRAIN_POLL_INTERVAL, spec.commandLine().getOut())
+                        .await();
+            }
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "forget",
+            description = "Removes a node that hosts nothing from a cluster of equal nodes.")
+    int forget(
+            @Parameters(paramLabel = "NODE", description = "the node's cluster.node_id")
+                    String node) {
+        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+            postNodeCommand(client, "forget", Map.of("node", node));
+            print(node + " removed from the cluster");
+            return 0;
+        }
+    }
+
+    @Command(
             name = "adopt",
             description =
                     "Copies the collections of a standalone node or of another cluster into the"
@@ -254,10 +306,31 @@ final class ClusterCommand implements Runnable {
 
     private int post(String command, Map<String, Object> body) {
         try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(client.runOperatorCommand(command, body));
-            out.flush();
+            print(client.runOperatorCommand(command, body));
             return 0;
         }
+    }
+
+    /** Sends a command that only a cluster of equal nodes supports. */
+    private void postNodeCommand(LynseClient client, String command, Map<String, Object> body) {
+        try {
+            client.runOperatorCommand(command, body);
+        } catch (HttpStatusException failure) {
+            if (!failure.isUnknownRoute()) throw failure;
+            throw new CommandFailedException(
+                    url
+                            + " does not support cluster "
+                            + command
+                            + ", which requires nodes started with lynse server. Check --url. In a"
+                            + " cluster started from cluster.json, use add-replica, switchover and"
+                            + " remove-replica.",
+                    failure);
+        }
+    }
+
+    private void print(String line) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
     }
 }

@@ -17,11 +17,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.util.Map;
+
 /** The command line client. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
 @Command(
         name = "lynse",
         description = "A distributed vector database compatible with LynseDB's HTTP API.",
         subcommands = {
+            ServerHelpCommand.class,
             ServeHelpCommand.class,
             DemoCommand.class,
             StatusCommand.class,
@@ -29,7 +32,11 @@ import picocli.CommandLine.Spec;
             BenchCommand.class,
             HelpCommand.class
         },
-        footer = {"", "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g."})
+        footer = {
+            "",
+            "LYNSE_JAVA_OPTS adds JVM options, for example LYNSE_JAVA_OPTS=-Xmx2g.",
+            "LYNSE_DEFAULT_PORT replaces 7637 as the default port."
+        })
 public final class LynseMain implements Runnable {
 
     @Spec private @Nullable CommandSpec spec;
@@ -49,11 +56,22 @@ public final class LynseMain implements Runnable {
     private boolean version;
 
     public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+        System.exit(execute(commandLine(), System.getenv(), arguments));
+    }
+
+    /** Runs a command with the default port of this environment, and returns the exit code. */
+    static int execute(CommandLine line, Map<String, String> environment, String... arguments) {
+        try {
+            line.setDefaultValueProvider(DefaultPort.of(environment));
+        } catch (IllegalArgumentException invalid) {
+            line.getErr().println("lynse: " + invalid.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        }
+        return line.execute(arguments);
     }
 
     static CommandLine commandLine() {
-        var line = new CommandLine(new LynseMain());
+        var line = new CommandLine(new LynseMain()).setDefaultValueProvider(DefaultPort.STANDARD);
         line.getCommandSpec().version(ProductVersion.line());
         return line.setExecutionExceptionHandler(LynseMain::handleFailure).setUsageHelpWidth(110);
     }

@@ -17,7 +17,9 @@ import java.util.concurrent.Callable;
 /** Prints the cluster status that a coordinator reports. */
 @Command(
         name = "status",
-        description = "Shows the shard groups, their members and the collections of a cluster.")
+        description =
+                "Shows the shard groups, their members and the collections of a cluster. For equal"
+                        + " nodes, also shows each node and the replica moves in progress.")
 final class StatusCommand implements Callable<Integer> {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
@@ -27,9 +29,9 @@ final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            defaultValue = "http://127.0.0.1:7637",
-            description = "the URL of any coordinator; default ${DEFAULT-VALUE}")
-    private URI url = URI.create("http://127.0.0.1:7637");
+            description = "the URL of any coordinator or equal node; default ${DEFAULT-VALUE}")
+    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
+    private URI url;
 
     @Option(
             names = "--api-key",
@@ -51,6 +53,14 @@ final class StatusCommand implements Callable<Integer> {
             PrintWriter out = out();
             ClusterSummary.lines(client.clusterInfo()).forEach(out::println);
             out.flush();
+            client.clusterStatus()
+                    .map(NodeSummary::lines)
+                    .ifPresent(
+                            lines -> {
+                                out.println();
+                                lines.forEach(out::println);
+                                out.flush();
+                            });
             return 0;
         }
     }

@@ -24,7 +24,8 @@ class LynseMainTest {
     @Test
     void helpNamesEveryCommand() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).contains("serve", "demo", "status", "bench", "LYNSE_JAVA_OPTS");
+        assertThat(out.toString())
+                .contains("server", "serve,", "demo", "status", "bench", "LYNSE_JAVA_OPTS");
         assertThat(err.toString()).isEmpty();
     }
 
@@ -67,6 +68,12 @@ class LynseMainTest {
     void servePointsToTheLauncher() {
         assertThat(run("serve", "--port", "7638")).isEqualTo(1);
         assertThat(err.toString()).contains("bin/lynse serve --port 7638").doesNotContain("\tat ");
+    }
+
+    @Test
+    void serverPointsToTheLauncher() {
+        assertThat(run("server", "--config", "node.yaml")).isEqualTo(1);
+        assertThat(err.toString()).contains("bin/lynse server --config node.yaml");
     }
 
     @Test

@@ -4,10 +4,27 @@ package io.lynse.cli.client;
 public final class HttpStatusException extends RuntimeException {
 
     private final int status;
+    private final boolean hasMessage;
 
     HttpStatusException(String path, int status, String error) {
         super("%s returned HTTP %d: %s".formatted(path, status, error));
         this.status = status;
+        this.hasMessage = !error.isEmpty();
+    }
+
+    /** Returns whether a proxy received no valid response from the server. */
+    public boolean isBadGateway() {
+        return status == 502;
+    }
+
+    /** Returns whether the status is 404. The route or the named object may be missing. */
+    public boolean isNotFound() {
+        return status == 404;
+    }
+
+    /** Returns whether the server lacks the route. Such a 404 has an empty body. */
+    public boolean isUnknownRoute() {
+        return isNotFound() && !hasMessage;
     }
 
     /** Returns whether the request had no effect and may succeed later. */

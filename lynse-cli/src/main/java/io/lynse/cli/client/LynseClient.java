@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -79,6 +80,21 @@ public final class LynseClient implements AutoCloseable {
     /** Returns the {@code params} of {@code /cluster_info}, without the routing tables. */
     public JsonNode clusterInfo() {
         return params(exchange(request("/cluster_info?tables=false").GET().build()));
+    }
+
+    /**
+     * Returns the {@code data} of {@code /api/v1/cluster/status}. The result is empty if the route
+     * does not exist: only a cluster of equal nodes has it.
+     */
+    public Optional<JsonNode> clusterStatus() {
+        try {
+            return Optional.of(
+                    JSON.readTree(exchange(request("/api/v1/cluster/status").GET().build()))
+                            .path("data"));
+        } catch (HttpStatusException failure) {
+            if (failure.isNotFound()) return Optional.empty();
+            throw failure;
+        }
     }
 
     /** Posts a JSON body to any route and returns the {@code params} of the response. */

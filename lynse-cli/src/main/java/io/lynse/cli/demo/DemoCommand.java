@@ -52,11 +52,10 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            defaultValue = "7637",
             description =
                     "the coordinator's port; the shard nodes use the next four ports, and each"
                         + " node's gRPC port is its HTTP port plus 10000; default ${DEFAULT-VALUE}")
-    private int port;
+    private int port; // the default comes from DefaultPort
 
     @Option(
             names = {"-h", "--help"},

@@ -63,7 +63,7 @@ public final class ServeOptions {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            defaultValue = "7637",
+            defaultValue = "${env:LYNSE_DEFAULT_PORT:-7637}",
             description = "HTTP port; default ${DEFAULT-VALUE}")
     @Env({"LYNSE_PORT", "PORT"})
     private int port = 7637;

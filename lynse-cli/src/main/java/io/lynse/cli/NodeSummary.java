@@ -1,0 +1,124 @@
+package io.lynse.cli;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Formats {@code /api/v1/cluster/status} as a table of nodes and a list of replica moves. */
+final class NodeSummary {
+
+    private static final List<String> HEADER =
+            List.of(
+                    "NODE",
+                    "ROLES",
+                    "STATE",
+                    "PRIMARIES",
+                    "REPLICAS",
+                    "CPU",
+                    "HEAP",
+                    "DISK FREE",
+                    "ZONE",
+                    "ADDRESS");
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");
+    private static final String MISSING = "-";
+
+    private NodeSummary() {}
+
+    /**
+     * Returns the lines of the summary. Missing values are shown as {@code -}.
+     *
+     * @param status the {@code data} of the response
+     */
+    static List<String> lines(JsonNode status) {
+        var rows = new ArrayList<List<String>>(List.of(HEADER));
+        String leader = "no leader";
+        for (JsonNode node : status.path("nodes")) {
+            rows.add(row(node));
+            if (node.path("leader").asBoolean(false)) leader = "leader " + text(node, "id");
+        }
+        int count = status.path("nodes").size();
+        var lines = new ArrayList<String>();
+        lines.add(
+                "cluster "
+                        + text(status, "status")
+                        + ", "
+                        + count
+                        + (count == 1 ? " node, " : " nodes, ")
+                        + leader);
+        lines.addAll(align(rows));
+        for (JsonNode move : status.path("moves")) lines.add(move(move));
+        return lines;
+    }
+
+    /** Formats one entry of {@code moves}. The size is unknown until a snapshot transfer starts. */
+    static String move(JsonNode move) {
+        String line = "moving " + text(move, "group") + " to " + text(move, "to");
+        long total = move.path("bytes_total").asLong(0);
+        if (total <= 0) return line;
+        long done = Math.clamp(move.path("bytes_done").asLong(0), 0, total);
+        return line + ": " + size(done) + " of " + size(total) + " (" + 100 * done / total + "%)";
+    }
+
+    private static List<String> row(JsonNode node) {
+        String roles =
+                node.path("roles")
+                        .valueStream()
+                        .map(JsonNode::asString)
+                        .collect(Collectors.joining(","));
+        // A node that is down reports no load. Zeros would look like an idle node with a full disk.
+        boolean isDown = text(node, "state").equals("down");
+        return List.of(
+                text(node, "id"),
+                roles.isEmpty() ? MISSING : roles,
+                text(node, "state"),
+                text(node, "primaries"),
+                text(node, "replicas"),
+                isDown ? MISSING : percent(node.path("cpu_load")),
+                isDown ? MISSING : size(node.path("heap_used_bytes").asLong(-1)),
+                isDown ? MISSING : size(node.path("disk_free_bytes").asLong(-1)),
+                text(node, "zone"),
+                text(node, "address"));
+    }
+
+    private static List<String> align(List<List<String>> rows) {
+        int[] widths = new int[HEADER.size()];
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], row.get(i).length());
+            }
+        }
+        var lines = new ArrayList<String>();
+        for (List<String> row : rows) {
+            var line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+            }
+            lines.add(line.toString().stripTrailing());
+        }
+        return lines;
+    }
+
+    /** Formats a fraction from 0 to 1. The JVM reports a negative load if the load is unknown. */
+    private static String percent(JsonNode fraction) {
+        return fraction.isNumber() && fraction.doubleValue() >= 0
+                ? Math.round(100 * fraction.doubleValue()) + "%"
+                : MISSING;
+    }
+
+    private static String size(long bytes) {
+        if (bytes < 0) return MISSING;
+        if (bytes < 1024) return bytes + " B";
+        double value = bytes / 1024.0;
+        int unit = 0;
+        for (; value >= 1024 && unit < UNITS.size() - 1; unit++) value /= 1024;
+        return String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(unit));
+    }
+
+    private static String text(JsonNode object, String key) {
+        String value = object.hasNonNull(key) ? object.path(key).asString("") : "";
+        return value.isEmpty() ? MISSING : value;
+    }
+}
