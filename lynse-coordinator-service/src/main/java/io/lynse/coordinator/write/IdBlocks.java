@@ -10,6 +10,8 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -83,6 +85,9 @@ public final class IdBlocks {
         private final ReentrantLock lock = new ReentrantLock();
         private final CollectionId collection;
         private final IdBlock block = new IdBlock();
+        // The last Unavailable error, in a cluster with a topology. Requests that were queued
+        // behind the failed one share its error, instead of each waiting for its own timeout.
+        private volatile @Nullable LynseException lastFailure;
 
         CollectionAllocator(CollectionId collection) {
             this.collection = collection;
@@ -97,7 +102,9 @@ public final class IdBlocks {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality") // every failure is a new instance
         Ids.Range take(int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
+            LynseException failureBefore = lastFailure;
             if (!tryLock(deadline.atMost(LOCK_TIMEOUT))) {
                 throw new LynseException(
                         new LynseError.Unavailable(
@@ -107,6 +114,18 @@ public final class IdBlocks {
                                         + " metadata or a shard group",
                                 RETRY_AFTER));
             }
+            try {
+                LynseException failure = lastFailure;
+                if (failure != null && failure != failureBefore) {
+                    throw new LynseException(failure.error(), failure);
+                }
+                return takeLocked(count, firstFreeId, deadline);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private Ids.Range takeLocked(int count, FirstFreeIdLookup firstFreeId, Deadline deadline) {
             try {
                 while (true) {
                     switch (block.take(count)) {
@@ -129,8 +148,12 @@ public final class IdBlocks {
                         }
                     }
                 }
-            } finally {
-                lock.unlock();
+            } catch (LynseException failed) {
+                if (failed.error() instanceof LynseError.Unavailable
+                        && authority.image().topology() != null) {
+                    lastFailure = failed;
+                }
+                throw failed;
             }
         }
     }
