@@ -28,7 +28,7 @@ public record HostImage(
 
     public HostImage {
         if (name.isBlank()) throw new IllegalArgumentException("a node name must not be blank");
-        if (!HostedUri.parse(uri).map(HostedUri::hostUri).orElse("").equals(uri) || uri.isEmpty()) {
+        if (HostedUri.parse(uri).map(HostedUri::hostUri).filter(uri::equals).isEmpty()) {
             throw new IllegalArgumentException(
                     "node " + name + ": expected grpc://HOST:PORT, got '" + uri + "'");
         }

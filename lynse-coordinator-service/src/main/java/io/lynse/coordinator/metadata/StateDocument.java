@@ -37,7 +37,7 @@ import java.util.TreeSet;
  * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code
  * next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code
  * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
- * {@code index_parameters}.
+ * {@code index_parameters}. A cluster of equal nodes also has {@code topology}.
  */
 public final class StateDocument {
 
@@ -111,6 +111,9 @@ public final class StateDocument {
                 image.groups().values().stream()
                         .map(group -> group(group, image.durability()))
                         .toList());
+        if (image.topology() != null) {
+            document.put("topology", TopologyDocument.of(image.topology()));
+        }
         return document;
     }
 
@@ -195,6 +198,7 @@ public final class StateDocument {
         for (String name : declared.keys()) {
             collections.put(name, collection(declared.get(name), name, groups));
         }
+        ConfigValue topology = document.get("topology");
         return new ClusterImage(
                 document.get("cluster_id").requiredText(),
                 document.get("meta_epoch").required("expected a whole number").integer(0L),
@@ -210,7 +214,8 @@ public final class StateDocument {
                 groups,
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
                 LeaseImage.NONE, // the lease is never cached; it comes from the owners
-                Map.of());
+                Map.of(),
+                topology.isAbsent() ? null : TopologyDocument.topology(topology));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {
