@@ -11,6 +11,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ReplicaImage;
@@ -21,6 +22,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
@@ -37,12 +39,64 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 class StateDocumentTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
     static final ClusterImage IMAGE = buildImage();
+
+    static final ClusterImage EQUAL_NODES =
+            ClusterImage.initial(
+                    "cluster-1",
+                    4,
+                    2,
+                    3,
+                    List.of("b:9400", "a:9400"),
+                    List.of(
+                            new HostImage(
+                                    "a",
+                                    new NodeId("id-a"),
+                                    "grpc://a:9400",
+                                    Set.of(HostRole.values()),
+                                    "",
+                                    false),
+                            new HostImage(
+                                    "b",
+                                    new NodeId("id-b"),
+                                    "grpc://b:9400",
+                                    Set.of(HostRole.INGEST),
+                                    "east",
+                                    true)));
+
+    @Test
+    void topologyRoundTrips() {
+        assertThat(StateDocument.image(new ConfigValue("", compact(EQUAL_NODES))))
+                .isEqualTo(EQUAL_NODES);
+    }
+
+    @Test
+    void otherLayoutsHaveNoTopologyKey() {
+        assertThat(tree().has("topology")).isFalse();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    roles | ["injest"] | topology.nodes[0].roles[0]: expected meta, ingest or query
+                    uri | "http://a:1" | topology.nodes[0]: node a: expected grpc://HOST:PORT
+                    node_id | null | topology.nodes[0].node_id: is missing
+                    """)
+    void errorNamesTheInvalidKeyOfANode(String key, String value, String message) {
+        ObjectNode tree = compact(EQUAL_NODES);
+        ((ObjectNode) tree.at("/topology/nodes/0")).set(key, JSON.readTree(value));
+        assertThatThrownBy(() -> StateDocument.image(new ConfigValue("", tree)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(message);
+    }
 
     @Test
     void fullFormRoundTrips() {

@@ -12,6 +12,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.Durability;
+import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
@@ -24,6 +25,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -50,6 +53,14 @@ class MetadataWireTest {
     static final ShardGroupId SG1 = new ShardGroupId("sg1");
     static final MemberImage A = new MemberImage("http://a:1", new NodeId("node-a"));
     static final MemberImage UNBOUND = new MemberImage("http://d:1", null);
+    static final HostImage HOST =
+            new HostImage(
+                    "a",
+                    new NodeId("id-a"),
+                    "grpcs://a:9400",
+                    Set.of(HostRole.INGEST, HostRole.META),
+                    "east",
+                    true);
     static final CollectionName DOCS = new CollectionName("db", "docs");
     static final CollectionId ONE = new CollectionId(1);
     static final LeaseImage.Holder HOLDER = new LeaseImage.Holder("c1", "first start");
@@ -103,6 +114,12 @@ class MetadataWireTest {
                     new Command.MoveMember(SG0, A, "http://e:1", new Epoch(7), new Epoch(9)),
                     new Command.SetMinActiveMembers(2),
                     new Command.SetMinActiveMembers(-1),
+                    new Command.RegisterHost(HOST),
+                    new Command.DrainHost("a", true),
+                    new Command.DrainHost("a", false),
+                    new Command.ForgetHost("a"),
+                    new Command.PlaceReplica(SG0, "a", 12),
+                    new Command.RetireReplica(SG0, "grpc://a:9400/sg0-7", 12),
                     new Command.BindNode(SG0, "http://a:1", new NodeId("node-a")),
                     new Command.Promote(SG0, A, new Epoch(7), new Epoch(9)),
                     new Command.SwitchOver(SG0, A, new Epoch(7), new Epoch(9)),
@@ -143,6 +160,9 @@ class MetadataWireTest {
                                     new ReplicaImage(UNBOUND, ReplicaState.STALE))),
                     new MetadataRecord.ReplicasChanged(SG0, List.of()),
                     new MetadataRecord.MinActiveMembersSet(2),
+                    new MetadataRecord.HostChanged(HOST),
+                    new MetadataRecord.HostForgotten("a"),
+                    new MetadataRecord.ReplicaPlaced(SG0, "grpc://a:9400/sg0-7", 7),
                     new MetadataRecord.NodeBound(SG0, "http://a:1", new NodeId("node-a")),
                     new MetadataRecord.PrimaryPromoted(
                             SG0,
@@ -184,6 +204,28 @@ class MetadataWireTest {
         ClusterImage image = image(FULL, BARE);
         assertThat(ImageWire.image(MetadataImage.parseFrom(ImageWire.image(image).toByteArray())))
                 .isEqualTo(image);
+    }
+
+    @Test
+    void roundTripsTopology() throws InvalidProtocolBufferException {
+        ClusterImage image =
+                ClusterImage.initial(
+                        "cluster-1", 8, 2, 3, List.of("b:9400", "a:9400"), List.of(HOST));
+        assertThat(ImageWire.image(MetadataImage.parseFrom(ImageWire.image(image).toByteArray())))
+                .isEqualTo(image);
+    }
+
+    @Test
+    void otherLayoutsHaveNoTopologyField() {
+        assertThat(ImageWire.image(image(FULL)).hasTopology()).isFalse();
+    }
+
+    @Test
+    void rejectsUnknownHostRole() {
+        var entry = HostWire.host(HOST).toBuilder().addRoles("archive").build();
+        assertThatThrownBy(() -> HostWire.host(entry))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("archive");
     }
 
     @Test
