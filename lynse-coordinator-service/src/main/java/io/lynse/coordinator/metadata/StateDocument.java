@@ -14,6 +14,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
 import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -27,6 +28,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -249,7 +251,19 @@ public final class StateDocument {
 
     private static MemberImage member(ConfigValue uri, ConfigValue nodeId) {
         String node = nodeId.text();
-        return new MemberImage(uri.address().uri(), node == null ? null : new NodeId(node));
+        return new MemberImage(memberUri(uri), node == null ? null : new NodeId(node));
+    }
+
+    /** Parses the URI of a member on a host, or the HTTP address of a shard node. */
+    private static String memberUri(ConfigValue uri) {
+        if (!uri.isText()) return uri.address().uri();
+        Optional<HostedUri> hosted;
+        try {
+            hosted = HostedUri.parse(uri.requiredText());
+        } catch (IllegalArgumentException malformed) {
+            throw uri.invalid(String.valueOf(malformed.getMessage()));
+        }
+        return hosted.map(HostedUri::toString).orElseGet(() -> uri.address().uri());
     }
 
     private static CollectionImage collection(
