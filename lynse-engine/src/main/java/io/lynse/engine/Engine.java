@@ -97,8 +97,12 @@ public final class Engine implements AutoCloseable {
      * leaves them running. {@link #open(EngineSettings)} creates private ones instead.
      */
     public static Engine open(EngineSettings settings, EngineResources resources) {
-        StorageSettings storage =
-                settings.storage(LogSettings.DEFAULT, DiskSpace.of(settings.directory()));
+        return open(settings, resources, LogSettings.DEFAULT);
+    }
+
+    /** Opens an engine with shared resources and the given log segment and buffer sizes. */
+    public static Engine open(EngineSettings settings, EngineResources resources, LogSettings log) {
+        StorageSettings storage = settings.storage(log, DiskSpace.of(settings.directory()));
         return new Engine(settings, storage, FlushObserver.NONE, resources, false);
     }
 

@@ -16,6 +16,7 @@ import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.grpc.GrpcSettings;
 import io.lynse.shard.grpc.GrpcSnapshotSources;
 import io.lynse.shard.grpc.GrpcWebBridge;
+import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metadata.OwnerSettings;
@@ -24,6 +25,7 @@ import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
+import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.GrpcWeb;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
@@ -75,6 +77,13 @@ public class ShardNode {
 
     @Bean
     Engine engine(ShardSettings settings, NodeResources resources) {
+        if (HostDirectory.isHostDirectory(settings.dataDir())) {
+            throw new StorageOpenException(
+                    "the data directory "
+                            + settings.dataDir()
+                            + " belongs to a 'lynse server' node; start it with 'lynse server', or"
+                            + " specify another directory");
+        }
         if (settings.adoptCopy()) adoptCopy(settings.dataDir());
         return Engine.open(settings.engine(), resources.engines());
     }

@@ -3,7 +3,12 @@ package io.lynse.shard.grpc;
 import io.grpc.ManagedChannel;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.shard.metadata.OwnerSettings;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Function;
 
 /** The API keys and TLS settings with which this node and its peers authenticate each other. */
@@ -12,5 +17,12 @@ public record Credentials(ApiKeys keys, Tls tls) {
     /** Returns a factory of authenticated channels, see {@link NodeChannels#factory}. */
     public Function<String, ManagedChannel> channels() {
         return NodeChannels.factory(keys.own(), tls);
+    }
+
+    /**
+     * Starts a metadata owner that calls with these credentials, see {@link MetadataOwner#start}.
+     */
+    public MetadataOwner startOwner(Path directory, NodeId node) throws IOException {
+        return MetadataOwner.start(directory, node, OwnerSettings.DEFAULT, channels());
     }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Calls the {@code Replication} service of other members, with one channel per member. */
+/** Calls the {@code Replication} service of other members, with one channel per address. */
 public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
 
     private final Function<String, ManagedChannel> connect;
@@ -43,7 +43,7 @@ public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
             channel.resetConnectBackoff();
         }
         var call = new Call(events);
-        ReplicationGrpc.newStub(channel).tell(call);
+        ReplicationGrpc.newStub(NodeChannels.toMember(channel, to.uri())).tell(call);
         NodeId self = introduction.self().nodeId();
         call.send(
                 MemberMessage.newBuilder()

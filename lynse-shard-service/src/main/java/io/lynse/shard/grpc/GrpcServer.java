@@ -57,9 +57,7 @@ public final class GrpcServer {
     private final ExecutorService callExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     private final HealthStatusManager health = new HealthStatusManager();
-    private final ExecutorService controlExecutor =
-            Executors.newFixedThreadPool(
-                    CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
+    private final ExecutorService controlExecutor = newControlExecutor();
     private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
     private final MemberDriver member;
     private final OwnerService owners;
@@ -101,13 +99,7 @@ public final class GrpcServer {
                         snapshotLeases, member::requirePrimary, snapshotRate, callExecutor);
         var key = new ApiKeyInterceptor(credentials.keys());
         this.server =
-                NettyServerBuilder.forAddress(address, credentials.tls().server())
-                        .executor(callExecutor)
-                        .callExecutor(new ControlExecutorSupplier())
-                        .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
-                        // Coordinators and other nodes send keepalive pings on idle connections.
-                        .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
-                        .permitKeepAliveWithoutCalls(true)
+                listener(address, credentials, callExecutor, controlExecutor)
                         .addService(
                                 ServerInterceptors.interceptForward(
                                         shard, key, new Deadlines(), staleEpochCounter))
@@ -134,6 +126,23 @@ public final class GrpcServer {
                                         shard, new Deadlines(), staleEpochCounter))
                         .build();
         this.localChannel = InProcessChannelBuilder.forName(name).executor(callExecutor).build();
+    }
+
+    static ExecutorService newControlExecutor() {
+        return Executors.newFixedThreadPool(
+                CONTROL_THREADS, Thread.ofPlatform().name("control-", 0).factory());
+    }
+
+    /** Returns a builder with the transport settings of every node, and without services. */
+    static NettyServerBuilder listener(
+            InetSocketAddress address, Credentials credentials, Executor calls, Executor control) {
+        return NettyServerBuilder.forAddress(address, credentials.tls().server())
+                .executor(calls)
+                .callExecutor(new ControlExecutorSupplier(control))
+                .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)
+                // Coordinators and other nodes send keepalive pings on idle connections.
+                .permitKeepAliveTime(KEEP_ALIVE_MIN.toSeconds(), TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true);
     }
 
     /** Starts a server whose snapshot rate limit is not shared with other replicas. */
@@ -251,7 +260,8 @@ public final class GrpcServer {
      * Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are
      * not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
      */
-    private final class ControlExecutorSupplier implements ServerCallExecutorSupplier {
+    private record ControlExecutorSupplier(Executor controlExecutor)
+            implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 
 /**
  * Fetches snapshots from other members through the {@code CheckpointFiles} service, with one
- * channel per member.
+ * channel per address.
  */
 public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoCloseable {
 
@@ -79,7 +79,14 @@ public final class GrpcSnapshotSources implements RemoteSnapshotSources, AutoClo
 
     @Override
     public RemoteSnapshotSource of(String uri, Fence fence) {
-        return at(NodeChannels.address(uri), fence);
+        String address = NodeChannels.address(uri);
+        return new GrpcSource(
+                () ->
+                        CheckpointFilesGrpc.newBlockingStub(
+                                NodeChannels.toMember(
+                                        channels.computeIfAbsent(address, connect), uri)),
+                fence,
+                self);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.lynse.shard.grpc;
 
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -8,17 +10,23 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.cluster.GrpcPort;
+import io.lynse.model.cluster.HostedUri;
 import io.netty.channel.ChannelOption;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Creates gRPC channels to other nodes. */
 public final class NodeChannels {
+
+    /** The header that selects one of the members behind a host's port. */
+    static final Metadata.Key<String> MEMBER =
+            Metadata.Key.of(HostedUri.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -30,17 +38,32 @@ public final class NodeChannels {
     private NodeChannels() {}
 
     /**
-     * Returns {@code host:port} of a node's gRPC listener, which is derived from its HTTP port.
+     * Returns {@code host:port} of a node's gRPC listener. A {@link HostedUri} names that port. For
+     * any other URI, it is derived from the HTTP port.
      *
-     * @param uri {@code http://host:port} or {@code https://host:port}, as stored in the metadata
+     * @param uri the URI of a member or metadata owner, as stored in the metadata
      * @throws IllegalArgumentException if the URI lacks a host or port
      */
     static String address(String uri) {
+        Optional<HostedUri> hosted = HostedUri.parse(uri);
+        if (hosted.isPresent()) return hosted.get().address();
         URI parsed = URI.create(uri);
         if (parsed.getHost() == null || parsed.getPort() < 0) {
             throw new IllegalArgumentException("node address must have a host and a port: " + uri);
         }
         return parsed.getHost() + ":" + GrpcPort.of(parsed.getPort());
+    }
+
+    /**
+     * Returns a view of the channel that adds the member header, if the URI names a hosted member.
+     */
+    static Channel toMember(Channel channel, String uri) {
+        String member = HostedUri.parse(uri).map(HostedUri::member).orElse("");
+        if (member.isEmpty()) return channel;
+        var headers = new Metadata();
+        headers.put(MEMBER, member);
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** Escapes the brackets of an IPv6 address, which are not allowed in a URI path. */

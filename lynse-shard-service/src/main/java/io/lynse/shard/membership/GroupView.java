@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * @param version the version of the group, incremented by every accepted change of its in-sync set
  * @param coordinatorUri the coordinator to name to a client that sends a request directly to a
  *     member; may be empty
- * @param owners the addresses of the metadata owners ({@code http://host:port}); empty if a
- *     coordinator stores the metadata
+ * @param owners the URIs of the metadata owners; empty if a coordinator stores the metadata
  */
 public record GroupView(
         String clusterId,

@@ -15,7 +15,7 @@ public interface GroupMetadata {
     /**
      * Submits a command, if there is one, and then reads the group.
      *
-     * @param owners the addresses of the metadata owners ({@code http://host:port})
+     * @param owners the URIs of the metadata owners
      * @param command the command, or null to only read
      * @return the group after the command, whether it was accepted or rejected. The future fails
      *     promptly if no owner responds; the command may then still be accepted, now or later.

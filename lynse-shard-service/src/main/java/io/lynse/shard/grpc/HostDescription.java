@@ -1,0 +1,28 @@
+package io.lynse.shard.grpc;
+
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.NodeId;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a host reports about itself.
+ *
+ * @param members the names of the members that are running
+ * @param cpuLoad the share of the available processors that the process uses, from 0 to 1
+ */
+public record HostDescription(
+        String name,
+        NodeId nodeId,
+        List<String> seeds,
+        Set<HostRole> roles,
+        String zone,
+        int groups,
+        int replicationFactor,
+        String version,
+        boolean stopping,
+        List<String> members,
+        long diskFreeBytes,
+        long heapUsedBytes,
+        double cpuLoad) {}

@@ -1,0 +1,120 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.wire.v1.CheckpointFilesGrpc;
+import io.lynse.wire.v1.ReplicationGrpc;
+import io.lynse.wire.v1.ShardGrpc;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The gRPC listener of a host. It serves {@code Host}, the cluster metadata and Raft itself, and
+ * routes all other calls to a member. An instance is started and closed once.
+ */
+public final class HostServer implements AutoCloseable {
+
+    private final ExecutorService callExecutor =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
+    private final ExecutorService controlExecutor = GrpcServer.newControlExecutor();
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final OwnerService owners;
+    private final Server server;
+
+    /**
+     * Creates a server that is not listening yet.
+     *
+     * @param members returns the endpoint of a member, or empty if the member is not running
+     */
+    public HostServer(
+            InetSocketAddress address,
+            Credentials credentials,
+            MetadataOwner owner,
+            Supplier<HostDescription> description,
+            Supplier<Optional<String>> clusterId,
+            Function<String, Optional<MemberEndpoint>> members) {
+        owners =
+                new OwnerService(owner, () -> clusterId.get().orElse(null), credentials.channels());
+        var host = new HostService(description, clusterId, credentials.channels());
+        var router = new MemberRouter(members);
+        var key = new ApiKeyInterceptor(credentials.keys());
+        server =
+                GrpcServer.listener(address, credentials, callExecutor, controlExecutor)
+                        .addService(
+                                ServerInterceptors.interceptForward(
+                                        host,
+                                        key,
+                                        new Deadlines(),
+                                        new HostService.CallerAddressInterceptor()))
+                        .addService(
+                                ServerInterceptors.interceptForward(owners, key, new Deadlines()))
+                        .addService(
+                                ServerInterceptors.interceptForward(
+                                        owner.inbound(), key, new Deadlines()))
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        router.route(ShardGrpc.getServiceDescriptor()), key))
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        router.route(CheckpointFilesGrpc.getServiceDescriptor()),
+                                        key))
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        router.route(ReplicationGrpc.getServiceDescriptor()), key))
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        ProtoReflectionServiceV1.newInstance(), key))
+                        .addService(health.getHealthService())
+                        .build();
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @throws IOException if the port is in use
+     */
+    public void start() throws IOException {
+        server.start();
+        health.setStatus("", ServingStatus.SERVING);
+    }
+
+    /** Returns the bound port. */
+    public int port() {
+        return server.getPort();
+    }
+
+    /** Closes the port, so that other nodes detect the shutdown at once. Running calls continue. */
+    public void stopAccepting() {
+        health.enterTerminalState();
+        owners.endWatches();
+        server.shutdown();
+    }
+
+    /** Cancels the remaining calls after a short wait. Stop the members first. */
+    @Override
+    public void close() {
+        stopAccepting();
+        try {
+            if (!server.awaitTermination(1, TimeUnit.SECONDS)) {
+                server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException interrupted) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        callExecutor.shutdown();
+        controlExecutor.shutdown();
+        owners.close();
+    }
+}

@@ -1,0 +1,149 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.wire.HostWire;
+import io.lynse.model.cluster.HostedUri;
+import io.lynse.wire.v1.DescribeHostRequest;
+import io.lynse.wire.v1.HostGrpc;
+import io.lynse.wire.v1.HostReport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The {@code Host} service. Its method runs on a virtual thread and may block. */
+final class HostService extends HostGrpc.HostImplBase {
+
+    private static final Logger log = LoggerFactory.getLogger(HostService.class);
+    private static final Context.Key<String> CALLER = Context.key("caller address");
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
+    private static final int DIALS_MAX = 32;
+
+    private final Supplier<HostDescription> description;
+    private final Supplier<Optional<String>> clusterId;
+    private final Function<String, ManagedChannel> connect;
+    private final RecentApplicants applicants = new RecentApplicants();
+    private final Semaphore dialPermits = new Semaphore(DIALS_MAX);
+
+    HostService(
+            Supplier<HostDescription> description,
+            Supplier<Optional<String>> clusterId,
+            Function<String, ManagedChannel> connect) {
+        this.description = description;
+        this.clusterId = clusterId;
+        this.connect = connect;
+    }
+
+    @Override
+    public void describe(DescribeHostRequest request, StreamObserver<HostReport> reply) {
+        Replies.respond(Replies.toleratingCancel(reply), () -> report(request));
+    }
+
+    private HostReport report(DescribeHostRequest request) {
+        String dialedNodeId = request.getDialBack().isEmpty() ? "" : dial(request.getDialBack());
+        if (request.hasApplicant()) {
+            applicants.add(
+                    Replies.decode("applicant", () -> HostWire.host(request.getApplicant())),
+                    System.nanoTime());
+        }
+        HostDescription self = description.get();
+        return HostReport.newBuilder()
+                .setName(self.name())
+                .setNodeId(self.nodeId().value())
+                .addAllSeeds(self.seeds())
+                .addAllRoles(HostWire.roles(self.roles()))
+                .setZone(self.zone())
+                .setClusterId(clusterId.get().orElse(""))
+                .setGroups(self.groups())
+                .setReplicationFactor(self.replicationFactor())
+                .setVersion(self.version())
+                .setStopping(self.stopping())
+                .addAllMembers(self.members())
+                .addAllApplicants(
+                        applicants.list(System.nanoTime()).stream().map(HostWire::host).toList())
+                .setDialBackNodeId(dialedNodeId)
+                .setCallerAddress(Objects.requireNonNullElse(CALLER.get(), ""))
+                .setDiskFreeBytes(self.diskFreeBytes())
+                .setHeapUsedBytes(self.heapUsedBytes())
+                .setCpuLoad(self.cpuLoad())
+                .build();
+    }
+
+    /** Returns the node id of the host at the address, or an empty string if the call fails. */
+    private String dial(String address) {
+        HostedUri target =
+                Replies.decode("dial_back", () -> HostedUri.parse("grpc://" + address))
+                        .filter(uri -> uri.member().isEmpty())
+                        .orElseThrow(
+                                () ->
+                                        new LynseException(
+                                                LynseError.invalid(
+                                                        "dial_back", "must be HOST:PORT")));
+        // The other half of the caller's time is left for the response.
+        long timeoutNanos =
+                Math.min(DIAL_TIMEOUT.toNanos(), Deadlines.current().remainingNanos() / 2);
+        if (!dialPermits.tryAcquire()) {
+            throw new LynseException(
+                    new LynseError.Overloaded(
+                            "too many nodes are joining at once; retry", DIAL_TIMEOUT));
+        }
+        try {
+            return requestNodeId(target.address(), timeoutNanos);
+        } finally {
+            dialPermits.release();
+        }
+    }
+
+    /** Uses a new channel, because a cached one could repeat an earlier connection failure. */
+    private String requestNodeId(String address, long timeoutNanos) {
+        ManagedChannel channel = connect.apply(address);
+        try {
+            return HostGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                    .describe(DescribeHostRequest.getDefaultInstance())
+                    .getNodeId();
+        } catch (StatusRuntimeException failure) {
+            log.atInfo()
+                    .addKeyValue("address", address)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("cannot connect back to a joining node");
+            return "";
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Makes the caller's IP address available to the service. */
+    static final class CallerAddressInterceptor implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            String address =
+                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                                    instanceof InetSocketAddress remote
+                            ? remote.getAddress().getHostAddress()
+                            : "";
+            return Contexts.interceptCall(
+                    Context.current().withValue(CALLER, address), call, headers, next);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
+import io.lynse.engine.Engine;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.snapshot.SnapshotLeases;
+import io.lynse.storage.resource.RateLimiter;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The {@code Shard}, {@code CheckpointFiles} and {@code Replication} services of one hosted member.
+ */
+public final class MemberEndpoint implements AutoCloseable {
+
+    private final ExecutorService responseExecutor =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-reply-", 0).factory());
+    private final OpenCalls requests;
+    private final OpenCalls replicationStreams;
+    private final SnapshotLeases snapshotLeases;
+    private final Map<String, ServerCallHandler<?, ?>> handlers;
+
+    /**
+     * Creates the services.
+     *
+     * @param memoryFactory creates the request memory of each call
+     * @param snapshotRate the rate limit that all members of the host share
+     */
+    public MemberEndpoint(
+            String name,
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            Supplier<RequestMemory> memoryFactory,
+            CatchUpSettings catchUp,
+            RateLimiter snapshotRate,
+            String version) {
+        requests = new OpenCalls(name);
+        replicationStreams = new OpenCalls(name);
+        snapshotLeases =
+                new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
+        var staleEpochCounter = new StaleEpochCounter();
+        var shard =
+                new ShardService(
+                        engine,
+                        membership,
+                        member,
+                        memoryFactory,
+                        RequestMemory.BLOCK_BYTES_MAX,
+                        version,
+                        staleEpochCounter,
+                        responseExecutor);
+        var files =
+                new SnapshotService(
+                        snapshotLeases, member::requirePrimary, snapshotRate, responseExecutor);
+        handlers =
+                Stream.of(
+                                ServerInterceptors.interceptForward(
+                                        shard, new Deadlines(), requests, staleEpochCounter),
+                                ServerInterceptors.interceptForward(
+                                        files, new Deadlines(), requests),
+                                ServerInterceptors.interceptForward(
+                                        new ReplicationService(member), replicationStreams))
+                        .flatMap(service -> service.getMethods().stream())
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        method -> method.getMethodDescriptor().getFullMethodName(),
+                                        ServerMethodDefinition::getServerCallHandler));
+    }
+
+    @SuppressWarnings("unchecked") // The call and the handler come from the same method descriptor.
+    <Q, R> ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        var handler =
+                (ServerCallHandler<Q, R>) Objects.requireNonNull(handlers.get(method), method);
+        return handler.startCall(call, headers);
+    }
+
+    /**
+     * Rejects new calls, lets running requests finish within the grace period, and aborts the rest.
+     */
+    public void stop(Duration gracePeriod) throws InterruptedException {
+        requests.rejectNewCalls();
+        try {
+            // Replication continues meanwhile, because replicas acknowledge in-flight writes.
+            requests.awaitNone(Deadline.after(gracePeriod));
+        } finally {
+            replicationStreams.rejectNewCalls();
+            requests.abortAll();
+            replicationStreams.abortAll();
+        }
+    }
+
+    /** After {@link #stop}, waits until no handler uses the member. Returns false on a timeout. */
+    public boolean awaitIdle(Deadline deadline) throws InterruptedException {
+        if (!requests.awaitNone(deadline) || !replicationStreams.awaitNone(deadline)) return false;
+        responseExecutor.shutdown();
+        return responseExecutor.awaitTermination(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Releases the snapshot leases. Call this before the engine closes. */
+    @Override
+    public void close() {
+        responseExecutor.shutdown();
+        snapshotLeases.close();
+    }
+}

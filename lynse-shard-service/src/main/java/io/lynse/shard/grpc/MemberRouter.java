@@ -1,0 +1,67 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.lynse.error.GrpcErrors;
+import io.lynse.error.LynseError;
+import io.lynse.model.cluster.HostedUri;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Passes each call to the hosted member that its header names. */
+record MemberRouter(Function<String, Optional<MemberEndpoint>> members) {
+
+    private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+
+    /** Returns a service whose methods are all routed by the header. */
+    ServerServiceDefinition route(ServiceDescriptor service) {
+        var routed = ServerServiceDefinition.builder(service);
+        service.getMethods().forEach(method -> addMethod(routed, method));
+        return routed.build();
+    }
+
+    private <Q, R> void addMethod(
+            ServerServiceDefinition.Builder service, MethodDescriptor<Q, R> method) {
+        service.addMethod(method, this::startCall);
+    }
+
+    private <Q, R> ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+        String member = headers.get(NodeChannels.MEMBER);
+        if (member == null) {
+            return reject(
+                    call,
+                    LynseError.invalid(
+                            HostedUri.HEADER,
+                            "this node hosts several members; address one as"
+                                    + " grpc://HOST:PORT/MEMBER"));
+        }
+        return members.apply(member)
+                .map(endpoint -> endpoint.startCall(call, headers))
+                .orElseGet(() -> rejectAbsent(call, member));
+    }
+
+    /** Rejects a call with an error that tells the caller that nothing was executed. */
+    static <Q> ServerCall.Listener<Q> rejectAbsent(ServerCall<Q, ?> call, String member) {
+        return reject(
+                call,
+                new LynseError.Unavailable(
+                        "member "
+                                + member
+                                + " is not running on this node; it is starting, has failed or has"
+                                + " moved",
+                        RETRY_AFTER));
+    }
+
+    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, LynseError error) {
+        StatusRuntimeException rejection = GrpcErrors.toGrpc(error);
+        Metadata trailers = rejection.getTrailers();
+        call.close(rejection.getStatus(), trailers == null ? new Metadata() : trailers);
+        return new ServerCall.Listener<>() {};
+    }
+}

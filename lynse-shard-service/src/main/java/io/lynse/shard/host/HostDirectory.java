@@ -1,0 +1,183 @@
+package io.lynse.shard.host;
+
+import io.lynse.model.cluster.NodeId;
+import io.lynse.storage.directory.AtomicFile;
+import io.lynse.storage.directory.DataDirectory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The locked data directory of a host.
+ *
+ * <pre>
+ *   lynse.lock, node.id       see {@link DataDirectory}
+ *   host                      see {@link HostIdentity}
+ *   metadata/                 the Raft log and snapshots
+ *   members/MEMBER/           the data directory of one member
+ *   members/MEMBER.deleted/   a member whose deletion has not finished
+ * </pre>
+ */
+public final class HostDirectory implements AutoCloseable {
+
+    private static final String IDENTITY = "host";
+    private static final String METADATA = "metadata";
+    private static final String MEMBERS = "members";
+    private static final String DELETED_SUFFIX = ".deleted";
+    private static final List<String> SHARD_NODE_FILES =
+            List.of("log", "catalog", "collections", "membership", METADATA);
+
+    private final DataDirectory directory;
+    private volatile HostIdentity identity;
+
+    private HostDirectory(DataDirectory directory, HostIdentity identity) {
+        this.directory = directory;
+        this.identity = identity;
+    }
+
+    /** Returns whether a host has used the directory. */
+    public static boolean isHostDirectory(Path path) {
+        return Files.isRegularFile(path.resolve(IDENTITY))
+                && Files.isDirectory(path.resolve(MEMBERS));
+    }
+
+    /**
+     * Locks the directory, and initializes it if it is new.
+     *
+     * @throws HostException if the directory belongs to another node
+     */
+    static HostDirectory open(Path path, String name) throws IOException {
+        DataDirectory directory = DataDirectory.open(path);
+        try {
+            HostIdentity identity =
+                    readIdentity(directory).orElseGet(() -> initialize(directory, name));
+            if (!identity.name().equals(name)) {
+                throw new HostException(
+                        "the data directory "
+                                + directory.path()
+                                + " belongs to node '"
+                                + identity.name()
+                                + "', but cluster.node_id is '"
+                                + name
+                                + "'; set cluster.node_id to '"
+                                + identity.name()
+                                + "', or specify an empty data_dir");
+            }
+            AtomicFile.makeDirectory(directory.resolve(MEMBERS));
+            return new HostDirectory(directory, identity);
+        } catch (IOException | RuntimeException failure) {
+            directory.close();
+            throw failure;
+        }
+    }
+
+    private static Optional<HostIdentity> readIdentity(DataDirectory directory) {
+        Path file = directory.resolve(IDENTITY);
+        return AtomicFile.read(file)
+                .map(
+                        content ->
+                                HostIdentity.decode(content)
+                                        .orElseThrow(() -> unusableIdentity(file, "corrupt")));
+    }
+
+    private static HostException unusableIdentity(Path file, String state) {
+        return new HostException(
+                "the file "
+                        + file
+                        + " is "
+                        + state
+                        + ", so the cluster of this data is unknown. Restore the file, or move the"
+                        + " data directory away and let the other nodes rebuild this node");
+    }
+
+    private static HostIdentity initialize(DataDirectory directory, String name) {
+        Path file = directory.resolve(IDENTITY);
+        if (Files.exists(directory.resolve(MEMBERS))) throw unusableIdentity(file, "missing");
+        if (SHARD_NODE_FILES.stream().map(directory::resolve).anyMatch(Files::exists)) {
+            throw new HostException(
+                    "the data directory "
+                            + directory.path()
+                            + " holds the data of a 'lynse serve' node; specify an empty data_dir."
+                            + " To copy its collections into the cluster, use 'lynse cluster"
+                            + " adopt'");
+        }
+        var identity = new HostIdentity(name, null);
+        AtomicFile.write(file, identity.encode());
+        return identity;
+    }
+
+    Path path() {
+        return directory.path();
+    }
+
+    NodeId nodeId() {
+        return directory.nodeId();
+    }
+
+    Optional<String> clusterId() {
+        return Optional.ofNullable(identity.clusterId());
+    }
+
+    /** Durably records the cluster that this directory belongs to. */
+    void joinCluster(String clusterId) {
+        var joined = new HostIdentity(identity.name(), clusterId);
+        AtomicFile.write(directory.resolve(IDENTITY), joined.encode());
+        identity = joined;
+    }
+
+    Path metadata() {
+        return directory.resolve(METADATA);
+    }
+
+    Path member(String name) {
+        return directory.resolve(MEMBERS).resolve(name);
+    }
+
+    /** Returns the names of the stored members. Other files are ignored. */
+    List<String> members() throws IOException {
+        return entries().stream().filter(MemberChanges::isMemberName).toList();
+    }
+
+    /**
+     * Deletes a closed member. The rename comes first, so a crash cannot leave a partial member.
+     */
+    void deleteMember(String name) throws IOException {
+        Path deleted = member(name + DELETED_SUFFIX);
+        deleteTree(deleted);
+        if (!Files.exists(member(name))) return;
+        Files.move(member(name), deleted, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.syncDirectory(directory.resolve(MEMBERS));
+        deleteTree(deleted);
+    }
+
+    /** Completes the deletions that a crash interrupted. */
+    void finishDeletions() throws IOException {
+        for (String entry : entries()) {
+            if (entry.endsWith(DELETED_SUFFIX)) deleteTree(member(entry));
+        }
+    }
+
+    private List<String> entries() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(MEMBERS))) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    private static void deleteTree(Path root) throws IOException {
+        if (!Files.exists(root)) return;
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
+        }
+    }
+
+    @Override
+    public void close() {
+        directory.close();
+    }
+}

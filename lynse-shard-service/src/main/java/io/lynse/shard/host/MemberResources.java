@@ -1,0 +1,65 @@
+package io.lynse.shard.host;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineResources;
+import io.lynse.engine.EngineSettings;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.HybridClock;
+import io.lynse.shard.grpc.Credentials;
+import io.lynse.shard.grpc.MemberClients;
+import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.storage.resource.RateLimiter;
+
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** The thread pools, budgets, rate limits and channels that all members of a host share. */
+final class MemberResources implements AutoCloseable {
+
+    private static final int MIB = 1 << 20;
+
+    /** A quarter of the default sizes, because a host has one log per member. */
+    private static final LogSettings LOG =
+            new LogSettings(
+                    4 * MIB,
+                    LogSettings.DEFAULT.frameBytesMax(),
+                    4 * MIB,
+                    LogSettings.DEFAULT.markerDelay());
+
+    final CatchUpSettings catchUp = CatchUpSettings.DEFAULT;
+    final RateLimiter snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
+    final HybridClock clock = new HybridClock(System::currentTimeMillis);
+    final MemberClients clients;
+    final Supplier<RequestMemory> memoryFactory;
+    final String version;
+
+    private final EngineResources engines;
+    private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
+
+    MemberResources(
+            Path dataDir,
+            Credentials credentials,
+            Supplier<RequestMemory> memoryFactory,
+            String version) {
+        this.engines = new EngineResources(EngineSettings.of(dataDir));
+        this.clients = new MemberClients(credentials);
+        this.memoryFactory = memoryFactory;
+        this.version = version;
+    }
+
+    /** Opens a member's engine. Only the first engine runs the JIT warm-up. */
+    Engine openEngine(Path directory) {
+        return Engine.open(
+                EngineSettings.of(directory).withWarmUp(warmUpPending.getAndSet(false)),
+                engines,
+                LOG);
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+        engines.close();
+    }
+}

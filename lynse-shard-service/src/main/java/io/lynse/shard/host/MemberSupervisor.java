@@ -1,0 +1,177 @@
+package io.lynse.shard.host;
+
+import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Keeps one member running. A dedicated thread opens, closes, reopens and deletes the member. These
+ * steps therefore never overlap, and a slow or failing member does not delay the others.
+ */
+final class MemberSupervisor {
+
+    private static final Logger log = LoggerFactory.getLogger(MemberSupervisor.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
+
+    /** Leaves time for coordinators to learn of a failure by probing the member. */
+    private static final Duration FAILURE_GRACE_PERIOD = Duration.ofSeconds(5);
+
+    private final String name;
+    private final HostDirectory directory;
+    private final MemberResources resources;
+    private final Consumer<String> onDeleted;
+    private final Thread thread;
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
+    private final CountDownLatch closeRequested = new CountDownLatch(1);
+    private final CountDownLatch hostStopping = new CountDownLatch(1);
+    private volatile boolean deleteRequested;
+    private volatile @Nullable OpenMember running;
+
+    /**
+     * Creates a supervisor that is not started yet.
+     *
+     * @param onDeleted receives the member's name after its files are deleted
+     */
+    MemberSupervisor(
+            String name,
+            HostDirectory directory,
+            MemberResources resources,
+            Consumer<String> onDeleted) {
+        this.name = name;
+        this.directory = directory;
+        this.resources = resources;
+        this.onDeleted = onDeleted;
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon(false)
+                        .name("lynse-supervise-" + name)
+                        .unstarted(this::run);
+    }
+
+    /**
+     * Returns the delay before the next attempt, after the given number of consecutive failures.
+     */
+    static Duration backoff(int failures) {
+        Duration delay = BACKOFF_MIN.multipliedBy(1L << Math.clamp(failures - 1, 0, 16));
+        return delay.compareTo(BACKOFF_MAX) < 0 ? delay : BACKOFF_MAX;
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns the member, or empty while it is opening, closing or waiting to be reopened. */
+    Optional<OpenMember> running() {
+        return Optional.ofNullable(running);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Waits until the first attempt to open the member has ended, or until the deadline. */
+    void awaitFirstAttempt(Deadline deadline) throws InterruptedException {
+        firstAttempt.await(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Closes and deletes the member in the background. */
+    void delete() {
+        deleteRequested = true;
+        closeRequested.countDown();
+    }
+
+    /** Closes the member in the background. */
+    void stop() {
+        hostStopping.countDown();
+        closeRequested.countDown();
+    }
+
+    /** Returns whether the member was closed before the deadline. */
+    boolean awaitStopped(Deadline deadline) throws InterruptedException {
+        return thread.join(Duration.ofNanos(deadline.remainingNanos()));
+    }
+
+    private void run() {
+        try {
+            int failures = 0;
+            do {
+                Deadline stable = Deadline.after(BACKOFF_MAX);
+                openAndServe();
+                failures = stable.passed() ? 1 : failures + 1;
+            } while (!await(closeRequested, backoff(failures)));
+            if (deleteRequested) deleteFiles();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns when the member is closed again, after a failure or on request. */
+    private void openAndServe() throws InterruptedException {
+        try {
+            OpenMember member = OpenMember.open(name, directory.member(name), resources);
+            running = member;
+            firstAttempt.countDown();
+            try {
+                log.atInfo().addKeyValue("member", name).log("member opened");
+                awaitFailureOrClose(member);
+            } finally {
+                running = null;
+                member.close();
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+            log.atError()
+                    .addKeyValue("member", name)
+                    .addKeyValue("reason", failure.toString())
+                    .log("cannot open or close a member; the other members keep running");
+        } finally {
+            firstAttempt.countDown();
+        }
+    }
+
+    private void awaitFailureOrClose(OpenMember member) throws InterruptedException {
+        while (!await(closeRequested, CHECK_INTERVAL)) {
+            String failure = member.driver().failure();
+            if (failure == null) continue;
+            log.atError()
+                    .addKeyValue("member", name)
+                    .addKeyValue("reason", failure)
+                    .log("reopening a member after a fatal replication error");
+            await(closeRequested, FAILURE_GRACE_PERIOD);
+            return;
+        }
+    }
+
+    private void deleteFiles() throws InterruptedException {
+        int failures = 0;
+        do {
+            try {
+                directory.deleteMember(name);
+                log.atInfo().addKeyValue("member", name).log("member deleted");
+                onDeleted.accept(name);
+                return;
+            } catch (IOException | RuntimeException failure) {
+                failures++;
+                log.atWarn()
+                        .addKeyValue("member", name)
+                        .addKeyValue("reason", failure.toString())
+                        .log("cannot delete the files of a removed member; retrying");
+            }
+        } while (!await(hostStopping, backoff(failures)));
+    }
+
+    private static boolean await(CountDownLatch signal, Duration timeout)
+            throws InterruptedException {
+        return signal.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}

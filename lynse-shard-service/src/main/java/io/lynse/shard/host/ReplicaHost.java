@@ -1,0 +1,314 @@
+package io.lynse.shard.host;
+
+import com.sun.management.OperatingSystemMXBean;
+
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.http.tls.Tls;
+import io.lynse.memory.RequestMemory;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.NodeId;
+import io.lynse.shard.grpc.Credentials;
+import io.lynse.shard.grpc.HostDescription;
+import io.lynse.shard.grpc.HostServer;
+import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.storage.directory.DataDirectoryException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * The shard side of an equal node: any number of shard group members and a Raft voter behind one
+ * gRPC port. Each member has its own directory and node id, so replication treats it as a node of
+ * its own. Thread-safe.
+ */
+public final class ReplicaHost implements MeterBinder, AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(ReplicaHost.class);
+    private static final String VERSION =
+            Objects.requireNonNullElse(
+                    ReplicaHost.class.getPackage().getImplementationVersion(), "development");
+
+    /** A member with a longer recovery finishes it in the background. */
+    private static final Duration OPEN_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+    private final HostSettings settings;
+    private final HostDirectory directory;
+    private final MetadataOwner owner;
+    private final MemberResources resources;
+    private final HostedMembers members;
+    private final HostServer server;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean stopping;
+    private long reconciledEpoch;
+
+    private ReplicaHost(
+            HostSettings settings,
+            HostDirectory directory,
+            MetadataOwner owner,
+            Credentials credentials,
+            Supplier<RequestMemory> memoryFactory) {
+        this.settings = settings;
+        this.directory = directory;
+        this.owner = owner;
+        resources = new MemberResources(directory.path(), credentials, memoryFactory, VERSION);
+        members = new HostedMembers(directory, resources);
+        server =
+                new HostServer(
+                        address(settings),
+                        credentials,
+                        owner,
+                        this::describe,
+                        directory::clusterId,
+                        members::endpoint);
+    }
+
+    /**
+     * Starts listening, and opens the stored members in parallel. A member that cannot be opened is
+     * logged and retried.
+     *
+     * @param memoryFactory creates the request memory of each call
+     * @throws HostException if the port or the data directory cannot be used
+     */
+    public static ReplicaHost start(
+            HostSettings settings, ApiKeys keys, Tls tls, Supplier<RequestMemory> memoryFactory) {
+        requireFreePort(settings);
+        var credentials = new Credentials(keys, tls);
+        HostDirectory directory = openDirectory(settings);
+        MetadataOwner owner;
+        try {
+            owner = startOwner(directory, credentials);
+        } catch (RuntimeException failure) {
+            directory.close();
+            throw failure;
+        }
+        var host = new ReplicaHost(settings, directory, owner, credentials, memoryFactory);
+        try {
+            host.listen();
+            host.openStoredMembers();
+            return host;
+        } catch (RuntimeException failure) {
+            host.close();
+            throw failure;
+        }
+    }
+
+    private static InetSocketAddress address(HostSettings settings) {
+        return new InetSocketAddress(settings.bindHost(), settings.port());
+    }
+
+    /** Fails before any file is written. The listener itself can start only after Raft. */
+    private static void requireFreePort(HostSettings settings) {
+        try (var socket = new ServerSocket()) {
+            socket.bind(address(settings));
+        } catch (IOException failure) {
+            throw cannotListen(settings, failure);
+        }
+    }
+
+    private static HostException cannotListen(HostSettings settings, IOException failure) {
+        Throwable rootCause = failure;
+        while (rootCause.getCause() != null) rootCause = rootCause.getCause();
+        return new HostException(
+                "cannot listen on cluster port "
+                        + settings.port()
+                        + " of "
+                        + settings.bindHost()
+                        + ": "
+                        + rootCause.getMessage()
+                        + "; stop the process that uses the port, or change cluster.grpc_port",
+                failure);
+    }
+
+    private static HostDirectory openDirectory(HostSettings settings) {
+        try {
+            return HostDirectory.open(settings.dataDir(), settings.name());
+        } catch (DataDirectoryException unusable) {
+            throw new HostException(String.valueOf(unusable.getMessage()), unusable);
+        } catch (IOException | UncheckedIOException failure) {
+            throw cannotUseDirectory(settings, failure);
+        }
+    }
+
+    private static HostException cannotUseDirectory(HostSettings settings, Exception failure) {
+        return new HostException(
+                "cannot use the data directory "
+                        + settings.dataDir()
+                        + " ("
+                        + failure
+                        + "); check its permissions and free space",
+                failure);
+    }
+
+    private static MetadataOwner startOwner(HostDirectory directory, Credentials credentials) {
+        try {
+            return credentials.startOwner(directory.metadata(), directory.nodeId());
+        } catch (IOException | RuntimeException failure) {
+            // Ratis reports corrupt files with unchecked exceptions.
+            throw new HostException(
+                    "cannot open the cluster metadata in "
+                            + directory.metadata()
+                            + ": "
+                            + failure.getMessage()
+                            + ". If the files are corrupt and other metadata owners are intact,"
+                            + " move that directory away",
+                    failure);
+        }
+    }
+
+    private void listen() {
+        try {
+            server.start();
+        } catch (IOException failure) {
+            throw cannotListen(settings, failure);
+        }
+        log.atInfo().addKeyValue("port", server.port()).log("grpc listening");
+    }
+
+    private void openStoredMembers() {
+        try {
+            directory.members().forEach(members::open);
+        } catch (IOException failure) {
+            throw cannotUseDirectory(settings, failure);
+        }
+        try {
+            directory.finishDeletions();
+        } catch (IOException | UncheckedIOException failure) {
+            log.atWarn()
+                    .addKeyValue("reason", failure.toString())
+                    .log("cannot delete the files of a removed member");
+        }
+        members.awaitOpened(Deadline.after(OPEN_WAIT));
+    }
+
+    /** Returns the id of the host's data directory, which is also its Raft id. */
+    public NodeId nodeId() {
+        return directory.nodeId();
+    }
+
+    /** Returns the cluster id, or empty until an image has listed this host. */
+    public Optional<String> clusterId() {
+        return directory.clusterId();
+    }
+
+    /** Returns the bound gRPC port. */
+    public int port() {
+        return server.port();
+    }
+
+    /**
+     * Creates the members that the image puts on this host, and deletes those that were removed.
+     * Both happen in the background. An image that is older than an earlier one is ignored.
+     *
+     * @throws HostException if the image belongs to another cluster; nothing is changed
+     */
+    public synchronized void reconcile(ClusterImage image) {
+        if (stopping) return;
+        Topology topology = image.topology();
+        if (topology == null) {
+            throw new HostException(
+                    "cluster "
+                            + image.clusterId()
+                            + " was started from cluster.json, and a 'lynse server' node cannot"
+                            + " join it; check cluster.seeds");
+        }
+        String ownCluster = clusterId().orElse(null);
+        if (ownCluster == null) {
+            if (!topology.hosts().containsKey(settings.name())) return;
+            directory.joinCluster(image.clusterId());
+        } else if (!ownCluster.equals(image.clusterId())) {
+            throw new HostException(
+                    "the data directory "
+                            + directory.path()
+                            + " belongs to cluster "
+                            + ownCluster
+                            + ", but the seeds belong to cluster "
+                            + image.clusterId()
+                            + "; correct cluster.seeds, or specify an empty data_dir");
+        }
+        // An older image could bring back a deleted member.
+        if (image.metaEpoch() < reconciledEpoch) return;
+        reconciledEpoch = image.metaEpoch();
+        var changes = MemberChanges.decide(image, topology, settings.name(), members.names());
+        changes.create().forEach(members::open);
+        changes.delete().forEach(members::delete);
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        members.bindTo(registry);
+    }
+
+    /**
+     * Hands over all primaries and then the Raft leadership, so that clients do not notice the
+     * shutdown. Blocks for a few seconds at most. Call this while the coordinators still run.
+     */
+    public void drain() {
+        markStopping();
+        members.drain(SWITCHOVER_TIMEOUT);
+        // Last, because the switchovers need the metadata leader.
+        owner.transferLeadership(ELECTION_TIMEOUT);
+    }
+
+    /** Waits for a running {@link #reconcile}, so that no member is opened afterwards. */
+    private synchronized void markStopping() {
+        stopping = true;
+    }
+
+    private HostDescription describe() {
+        Runtime runtime = Runtime.getRuntime();
+        return new HostDescription(
+                settings.name(),
+                nodeId(),
+                settings.seeds(),
+                settings.roles(),
+                settings.zone(),
+                settings.groups(),
+                settings.replicationFactor(),
+                VERSION,
+                stopping,
+                members.running().stream().map(OpenMember::name).toList(),
+                directory.path().toFile().getUsableSpace(),
+                runtime.totalMemory() - runtime.freeMemory(),
+                cpuLoad());
+    }
+
+    private static double cpuLoad() {
+        double load =
+                ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                        ? system.getProcessCpuLoad()
+                        : 0;
+        return load > 0 ? load : 0; // negative or NaN if unknown
+    }
+
+    /** Stops the listener and closes all members. Call {@link #drain} first for a handover. */
+    @Override
+    public void close() {
+        if (closed.getAndSet(true)) return;
+        markStopping();
+        try (directory;
+                resources;
+                owner;
+                server;
+                members) {
+            server.stopAccepting();
+        }
+    }
+}
