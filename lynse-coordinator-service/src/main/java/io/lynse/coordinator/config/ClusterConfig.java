@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  *
  * @param databases the databases to create when the cluster is formed
  * @param owners the metadata owners; if empty, they are inferred from the primaries
+ * @param hostLayout describes a cluster of equal nodes, which has no file and no configured groups;
+ *     null in other layouts
  */
 public record ClusterConfig(
         int bucketCount,
@@ -42,7 +44,8 @@ public record ClusterConfig(
         @Nullable String coordinatorUri,
         @Nullable Duration coordinatorLease,
         @Nullable Integer jsonLimitMb,
-        @Nullable Integer payloadLimitMb) {
+        @Nullable Integer payloadLimitMb,
+        @Nullable HostLayout hostLayout) {
 
     public static final int DEFAULT_BUCKET_COUNT = 4096;
 
@@ -132,9 +135,60 @@ public record ClusterConfig(
         }
     }
 
-    /** Returns whether this configuration has no shard groups, and so cannot form a cluster. */
+    /** Creates the configuration of a cluster with configured shard groups. */
+    public ClusterConfig(
+            int bucketCount,
+            Durability durability,
+            List<Group> groups,
+            List<String> databases,
+            List<NodeAddress> owners,
+            @Nullable Path statePath,
+            @Nullable String apiKey,
+            @Nullable String shardApiKey,
+            @Nullable String coordinatorId,
+            @Nullable String coordinatorUri,
+            @Nullable Duration coordinatorLease,
+            @Nullable Integer jsonLimitMb,
+            @Nullable Integer payloadLimitMb) {
+        this(
+                bucketCount,
+                durability,
+                groups,
+                databases,
+                owners,
+                statePath,
+                apiKey,
+                shardApiKey,
+                coordinatorId,
+                coordinatorUri,
+                coordinatorLease,
+                jsonLimitMb,
+                payloadLimitMb,
+                null);
+    }
+
+    /** Returns the configuration of a cluster of equal nodes. */
+    public static ClusterConfig of(HostLayout layout) {
+        return new ClusterConfig(
+                DEFAULT_BUCKET_COUNT,
+                Durability.DEFAULT,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                layout);
+    }
+
+    /** Returns whether this configuration has neither shard groups nor hosts. */
     public boolean isNone() {
-        return groups.isEmpty();
+        return groups.isEmpty() && hostLayout == null;
     }
 
     /**
@@ -145,9 +199,9 @@ public record ClusterConfig(
         return groups.stream().limit(groups.size() >= 3 ? 3 : 1).map(Group::primary).toList();
     }
 
-    /** Returns all configured nodes, group by group. */
+    /** Returns all configured nodes, group by group. For equal nodes, returns host URIs. */
     public List<NodeAddress> nodes() {
-        return nodes(groups).toList();
+        return hostLayout != null ? hostLayout.nodes() : nodes(groups).toList();
     }
 
     private static Stream<NodeAddress> nodes(List<Group> groups) {
@@ -196,6 +250,19 @@ public record ClusterConfig(
      * their configured state.
      */
     public ClusterImage firstImage(String clusterId) {
+        if (hostLayout instanceof HostLayout.NewCluster layout) {
+            return ClusterImage.initial(
+                    clusterId,
+                    bucketCount,
+                    layout.groups(),
+                    layout.replicationFactor(),
+                    layout.seeds(),
+                    layout.hosts());
+        }
+        if (hostLayout != null) {
+            throw new IllegalStateException(
+                    "cluster " + hostLayout.clusterId() + " already exists");
+        }
         ClusterImage image =
                 ClusterImage.initial(
                         clusterId,

@@ -1,15 +1,19 @@
 package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerState;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.Topology;
 import io.lynse.model.cluster.NodeId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,7 +42,7 @@ final class FormationPolicy {
      * @param wanted the owners to use if the cluster does not exist yet
      * @param responses the response of every configured node, owner or not; null if the node did
      *     not respond
-     * @param clusterId the cluster in this coordinator's cache, or null on its first start
+     * @param clusterId the cluster that this coordinator belongs to, or null if it is not known yet
      */
     static FormationDecision decide(
             List<NodeAddress> wanted,
@@ -85,7 +89,7 @@ final class FormationPolicy {
         }
         if (groups.size() == 1) return seed(groups.keySet().iterator().next(), wanted, states);
         if (!unresponsive.isEmpty()) return new FormationDecision.Wait(unresponsive);
-        return members.isEmpty() ? form(wanted, states) : metadataLost(members);
+        return members.isEmpty() ? form(wanted, states) : metadataLost(members, states.keySet());
     }
 
     /**
@@ -113,6 +117,8 @@ final class FormationPolicy {
      * @return an error message, or null if the clusters match
      */
     static @Nullable String clusterMismatch(ClusterImage found, ClusterConfig configured) {
+        HostLayout layout = configured.hostLayout();
+        if (layout != null) return hostMismatch(found, layout);
         var members = new TreeSet<String>();
         found.groups()
                 .values()
@@ -137,6 +143,71 @@ final class FormationPolicy {
                 + " owners: correct the metadata owners or the shard groups";
     }
 
+    /**
+     * Checks that a host may join a discovered cluster. A duplicate name is rejected here, before
+     * the host can act on the replicas that are placed under that name.
+     */
+    private static @Nullable String hostMismatch(ClusterImage found, HostLayout layout) {
+        Topology topology = found.topology();
+        if (topology == null) {
+            return "the seeds store the metadata of cluster "
+                    + found.clusterId()
+                    + ", which was formed from cluster.json; correct cluster.seeds or data_dir";
+        }
+        List<String> hosts = topology.hosts().values().stream().map(HostImage::uri).toList();
+        if (layout.nodes().stream().map(NodeAddress::uri).noneMatch(hosts::contains)) {
+            return "a seed stores the metadata of cluster "
+                    + found.clusterId()
+                    + ", whose nodes are "
+                    + hosts
+                    + ", and none of them is in cluster.seeds; correct cluster.seeds, or the"
+                    + " data_dir of that seed";
+        }
+        HostImage self = layout.self();
+        HostImage registered = topology.hosts().get(self.name());
+        if (registered == null
+                || registered.nodeId().equals(self.nodeId())
+                || registered.uri().equals(self.uri())) {
+            return null;
+        }
+        return "cluster.node_id '"
+                + self.name()
+                + "' belongs to the node at "
+                + registered.uri()
+                + "; give this node a unique cluster.node_id. If that node is permanently gone,"
+                + " run: lynse cluster forget "
+                + self.name();
+    }
+
+    /** Returns the hosts that the responding owners of a cluster list as voters. */
+    static List<NodeAddress> votingHosts(
+            String clusterId, Map<NodeAddress, @Nullable OwnerState> states) {
+        var voters = new ArrayList<NodeAddress>();
+        states.forEach(
+                (node, state) -> {
+                    if (state == null || !clusterId.equals(state.clusterId())) return;
+                    state.owners().forEach(owner -> voters.add(node.peerAt(owner.address())));
+                });
+        return voters;
+    }
+
+    /** Returns the name of the setting that lists the nodes, for error messages. */
+    static String nodesSetting(Collection<NodeAddress> nodes) {
+        return areHosts(nodes) ? "cluster.seeds" : "--cluster-config";
+    }
+
+    private static boolean areHosts(Collection<NodeAddress> nodes) {
+        return nodes.stream().anyMatch(NodeAddress::isHosted);
+    }
+
+    private static FormationDecision.Fail noHostStoresMetadata(String clusterId) {
+        return new FormationDecision.Fail(
+                "no known node stores the metadata of cluster "
+                        + clusterId
+                        + ". Add a current meta node to cluster.seeds; or restore the data_dir of a"
+                        + " meta node; or form a new cluster with an empty data_dir on every node");
+    }
+
     private static FormationDecision decideForKnownCluster(
             String clusterId,
             Map<String, List<NodeAddress>> clusters,
@@ -151,12 +222,16 @@ final class FormationPolicy {
                             + clusterId
                             + ", but the configured nodes store the metadata of other clusters: "
                             + describe(clusters)
-                            + "; correct --cluster-config, or use a different --cluster-state file"
+                            + (areHosts(states.keySet())
+                                    ? "; correct cluster.seeds, or use an empty data_dir"
+                                    : "; correct --cluster-config, or use a different"
+                                            + " --cluster-state file")
                             + " to join another cluster");
         }
         // An owner that has just started does not know its cluster id yet.
         List<NodeAddress> pending = pendingNodes(states);
         if (!pending.isEmpty()) return new FormationDecision.Wait(pending);
+        if (areHosts(states.keySet())) return noHostStoresMetadata(clusterId);
         return new FormationDecision.Fail(
                 "no configured node stores the metadata of cluster "
                         + clusterId
@@ -171,13 +246,16 @@ final class FormationPolicy {
      * Reports a cluster whose members exist but whose metadata does not. Nodes remember their
      * cluster even if the owners' data and all caches are lost.
      */
-    private static FormationDecision.Fail metadataLost(Map<String, List<NodeAddress>> members) {
+    private static FormationDecision.Fail metadataLost(
+            Map<String, List<NodeAddress>> members, Collection<NodeAddress> nodes) {
         if (members.size() > 1) {
             return new FormationDecision.Fail(
                     "the configured nodes are members of different clusters: "
                             + describe(members)
-                            + "; correct --cluster-config");
+                            + "; correct "
+                            + nodesSetting(nodes));
         }
+        if (areHosts(nodes)) return noHostStoresMetadata(members.keySet().iterator().next());
         return new FormationDecision.Fail(
                 "no configured node stores the metadata of cluster "
                         + members.keySet().iterator().next()

@@ -2,6 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
+import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
@@ -56,10 +57,7 @@ public final class OwnerDiscovery {
         this.proposer = proposer.clone();
         this.clients = clients;
         nodes.addAll(wanted);
-        for (ClusterConfig.Group group : cluster.groups()) {
-            nodes.add(group.primary());
-            group.replicas().forEach(replica -> nodes.add(replica.address()));
-        }
+        nodes.addAll(cluster.nodes());
     }
 
     /**
@@ -85,12 +83,21 @@ public final class OwnerDiscovery {
                     .addKeyValue("reason", corruption)
                     .log("metadata cache is corrupt; rebuilding it from the metadata owners");
         }
-        String cachedClusterId = cached == null ? null : cached.clusterId();
+        HostLayout layout = cluster.hostLayout();
+        // With a known cluster id, the policy never forms a cluster.
+        String knownClusterId =
+                cached != null ? cached.clusterId() : layout != null ? layout.clusterId() : null;
         Round last = null;
         while (true) {
             OwnerSurvey survey = OwnerSurvey.of(nodes, clients, CALL_TIMEOUT);
+            // The voters of an equal-nodes cluster can move to hosts that are not seeds.
+            if (layout != null
+                    && knownClusterId != null
+                    && nodes.addAll(FormationPolicy.votingHosts(knownClusterId, survey.states()))) {
+                continue;
+            }
             FormationDecision formation =
-                    FormationPolicy.decide(wanted, survey.states(), cachedClusterId);
+                    FormationPolicy.decide(wanted, survey.states(), knownClusterId);
             var round = new Round(formation, survey.failures());
             boolean changed = !round.equals(last);
             boolean isStable = last != null && last.formation().equals(formation);
@@ -144,7 +151,7 @@ public final class OwnerDiscovery {
                     String prefix =
                             corruption != null
                                     ? corruption + ", and"
-                                    : cluster.isNone()
+                                    : cluster.isNone() || knownClusterId != null
                                             ? "no cluster was found, and"
                                             : "a new cluster cannot be formed, because";
                     if (changed) {
@@ -160,7 +167,7 @@ public final class OwnerDiscovery {
                                         + "; make them reachable, or correct "
                                         + (cluster.isNone()
                                                 ? "--metadata-owners"
-                                                : "--cluster-config"));
+                                                : FormationPolicy.nodesSetting(nodes)));
                     }
                 }
                 case FormationDecision.Fail(String reason) -> {
@@ -174,9 +181,12 @@ public final class OwnerDiscovery {
                         "the metadata owners did not become ready in time: "
                                 + survey.describe()
                                 + "; a majority of them must be running and able to reach each"
-                                + " other. If their data is permanently lost, recover from a"
-                                + " coordinator's cache with "
-                                + MetadataRecovery.COMMAND);
+                                + " other"
+                                + (layout != null
+                                        ? ""
+                                        : ". If their data is permanently lost, recover from a"
+                                                + " coordinator's cache with "
+                                                + MetadataRecovery.COMMAND));
             }
             sleep();
         }

@@ -1,0 +1,352 @@
+package io.lynse.coordinator.formation;
+
+import io.lynse.coordinator.config.HostLayout;
+import io.lynse.coordinator.formation.BootstrapDecision.KeepWaiting;
+import io.lynse.coordinator.formation.BootstrapDecision.Refuse;
+import io.lynse.coordinator.formation.BootstrapDecision.Start;
+import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
+import io.lynse.coordinator.shardclient.HostStatus;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a starting host restarts from its cache, joins a cluster, forms one or waits.
+ *
+ * <p>A second cluster must never form. A host therefore forms a cluster only if it is a seed, every
+ * seed has responded with the same settings, and no seed belongs to a cluster. The first voters
+ * depend only on the sorted seed list and the seeds' roles. Seeds that form concurrently thus
+ * create the same Raft group, which accepts only one first image.
+ */
+final class BootstrapPolicy {
+
+    private BootstrapPolicy() {}
+
+    /**
+     * Makes the decision.
+     *
+     * @param cached the image in the host's metadata cache, or null if there is none
+     */
+    static BootstrapDecision decide(
+            LocalHost local, @Nullable ClusterImage cached, SeedSurvey survey) {
+        String clusterId = local.clusterId();
+        if (cached != null) {
+            Topology topology = cached.topology();
+            if (topology == null || (clusterId != null && !clusterId.equals(cached.clusterId()))) {
+                return new Refuse(
+                        "The metadata cache "
+                                + local.statePath()
+                                + " belongs to another cluster, "
+                                + cached.clusterId()
+                                + ". Correct data_dir, or delete the file.");
+            }
+            clusterId = cached.clusterId();
+            for (HostImage host : topology.hosts().values()) {
+                if (host.nodeId().equals(local.nodeId())) {
+                    return restart(local, clusterId, topology, host, survey);
+                }
+            }
+        }
+        Optional<String> conflict = SeedConflicts.duplicateIdentity(local, survey.reports());
+        if (conflict.isPresent()) return new Refuse(conflict.get());
+
+        Map<String, List<String>> clusters = otherSeedsByCluster(local, survey);
+        if (clusterId == null && clusters.size() > 1) {
+            return new Refuse(
+                    "The seeds belong to different clusters: "
+                            + clusters
+                            + ". Correct cluster.seeds, or the data_dir of the seed that is in the"
+                            + " wrong cluster.");
+        }
+        if (clusterId != null && !clusters.isEmpty() && !clusters.containsKey(clusterId)) {
+            return foreignDirectory(clusterId, "the seeds belong to " + clusters);
+        }
+        String target =
+                clusterId != null ? clusterId : clusters.keySet().stream().findFirst().orElse(null);
+
+        Optional<HostImage> ownSeed =
+                seedHosts(local, survey).stream()
+                        .filter(seed -> seed.nodeId().equals(local.nodeId()))
+                        .findFirst();
+        if (ownSeed.isEmpty()) return joinAsNonSeed(local, target, survey);
+        if (target == null) return form(local, ownSeed.get(), survey);
+        if (clusterId == null) {
+            // One matching seed is enough, because settings change one node at a time.
+            List<Optional<String>> differences =
+                    survey.reports().entrySet().stream()
+                            .filter(seed -> target.equals(seed.getValue().clusterId()))
+                            .map(
+                                    seed ->
+                                            SeedConflicts.differentSetting(
+                                                    local, seed.getKey(), seed.getValue()))
+                            .toList();
+            if (differences.stream().allMatch(Optional::isPresent)) {
+                return new Refuse(differences.getFirst().orElseThrow());
+            }
+        }
+        return join(local, ownSeed.get(), target, survey);
+    }
+
+    /** Starts a registered host at its registered address, whether or not a seed responds. */
+    private static BootstrapDecision restart(
+            LocalHost local,
+            String clusterId,
+            Topology topology,
+            HostImage registered,
+            SeedSurvey survey) {
+        if (!registered.name().equals(local.name())) {
+            return new Refuse(
+                    "cluster.node_id is '"
+                            + local.name()
+                            + "', but the data directory belongs to node '"
+                            + registered.name()
+                            + "'. Restore cluster.node_id, or use an empty data_dir.");
+        }
+        if (NodeAddress.parse(registered.uri()).secure() != local.secure()) {
+            return new Refuse(
+                    "This node is registered as "
+                            + registered.uri()
+                            + ", but TLS is "
+                            + (local.secure() ? "on" : "off")
+                            + ". TLS is fixed when a cluster forms: restore the TLS settings.");
+        }
+        Map<String, List<String>> clusters = otherSeedsByCluster(local, survey);
+        List<String> hostUris = topology.hosts().values().stream().map(HostImage::uri).toList();
+        List<String> seedUris = local.seeds().stream().map(local::uriOf).toList();
+        if (!clusters.containsKey(clusterId)) {
+            if (!clusters.isEmpty()) {
+                return foreignDirectory(clusterId, "the seeds belong to " + clusters);
+            }
+            if (seedUris.stream().noneMatch(hostUris::contains)) {
+                return foreignDirectory(
+                        clusterId, "cluster.seeds lists none of its nodes " + hostUris);
+            }
+        }
+        List<HostImage> seeds =
+                topology.hosts().values().stream()
+                        .filter(host -> seedUris.contains(host.uri()))
+                        .toList();
+        List<NodeAddress> nodes = addresses(Stream.concat(seedUris.stream(), hostUris.stream()));
+        return new Start(
+                new HostLayout.ExistingCluster(local.imageAt(registered.uri()), clusterId, nodes),
+                likelyVoters(seeds, nodes));
+    }
+
+    private static BootstrapDecision form(LocalHost local, HostImage self, SeedSurvey survey) {
+        for (var seed : survey.reports().entrySet()) {
+            Optional<String> difference =
+                    SeedConflicts.differentSetting(local, seed.getKey(), seed.getValue());
+            if (difference.isPresent()) return new Refuse(difference.get());
+        }
+        if (!survey.failures().isEmpty()) return new KeepWaiting(unreachableSeeds(survey), null);
+
+        List<HostImage> hosts = new ArrayList<>(seedHosts(local, survey));
+        List<NodeAddress> voters = firstVoters(hosts);
+        if (voters.isEmpty()) {
+            return new Refuse(
+                    "None of the seeds "
+                            + local.seeds()
+                            + " has the meta role. Add meta to cluster.roles on a seed, or list the"
+                            + " meta nodes in cluster.seeds.");
+        }
+        if (hosts.stream().noneMatch(BootstrapPolicy::storesData)) {
+            // A skipped duplicate receives its error when it registers.
+            survey.reports().values().stream()
+                    .flatMap(report -> report.applicants().stream())
+                    .filter(BootstrapPolicy::storesData)
+                    .sorted(Comparator.comparing(HostImage::name).thenComparing(HostImage::uri))
+                    .forEachOrdered(
+                            applicant -> {
+                                if (hosts.stream().noneMatch(host -> collide(host, applicant))) {
+                                    hosts.add(applicant);
+                                }
+                            });
+        }
+        if (hosts.stream().noneMatch(BootstrapPolicy::storesData)) {
+            return new KeepWaiting(
+                    List.of(
+                            "no node has the ingest role; start a node with ingest in"
+                                    + " cluster.roles"),
+                    null);
+        }
+        return new Start(
+                new HostLayout.NewCluster(
+                        self, local.groups(), local.replicationFactor(), local.seeds(), hosts),
+                voters);
+    }
+
+    /**
+     * Verifies the address of a host that is not a seed, and then joins.
+     *
+     * @param clusterId the cluster to join, or null if the seeds have not formed one yet
+     */
+    private static BootstrapDecision joinAsNonSeed(
+            LocalHost local, @Nullable String clusterId, SeedSurvey survey) {
+        if (survey.reports().isEmpty()) return new KeepWaiting(unreachableSeeds(survey), null);
+        String dialled = survey.dialBack();
+        List<NodeId> reached =
+                survey.reports().values().stream()
+                        .map(HostStatus::dialBackNodeId)
+                        .filter(Objects::nonNull)
+                        .toList();
+        if (dialled == null || !reached.contains(local.nodeId())) {
+            String address = ownAddress(local, survey);
+            if (address == null) {
+                return new Refuse("No seed reported this node's address. Set cluster.advertise.");
+            }
+            if (!address.equals(dialled)) return new VerifyAddress(address);
+            if (!reached.isEmpty()) {
+                return new Refuse(
+                        "The seeds reach another node at "
+                                + address
+                                + ". Set cluster.advertise to the HOST:PORT of this node.");
+            }
+            return new KeepWaiting(
+                    List.of(
+                            "no seed can connect to this node at "
+                                    + address
+                                    + "; open the port, or set cluster.advertise to a reachable"
+                                    + " HOST:PORT"),
+                    null);
+        }
+        HostImage self = local.imageAt(local.uriOf(dialled));
+        if (clusterId != null) return join(local, self, clusterId, survey);
+        var reasons = new ArrayList<>(unreachableSeeds(survey));
+        reasons.add("the seeds have not formed a cluster yet; see their logs");
+        return new KeepWaiting(reasons, self);
+    }
+
+    private static Start join(
+            LocalHost local, HostImage self, String clusterId, SeedSurvey survey) {
+        List<NodeAddress> nodes = addresses(local.seeds().stream().map(local::uriOf));
+        return new Start(
+                new HostLayout.ExistingCluster(self, clusterId, nodes),
+                likelyVoters(seedHosts(local, survey), nodes));
+    }
+
+    /**
+     * Returns the advertised address, or else the address that a seed sees. A loopback address
+     * comes last, because only seeds on this machine can reach it.
+     */
+    private static @Nullable String ownAddress(LocalHost local, SeedSurvey survey) {
+        if (local.advertise() != null) return local.advertise();
+        return survey.reports().values().stream()
+                .map(HostStatus::callerAddress)
+                .filter(ip -> !ip.isEmpty())
+                .min(Comparator.comparing(BootstrapPolicy::isLoopback))
+                .map(ip -> uriHost(ip) + ":" + local.grpcPort())
+                .orElse(null);
+    }
+
+    private static boolean isLoopback(String ip) {
+        return ip.startsWith("127.") || ip.equals("::1") || ip.equals("0:0:0:0:0:0:0:1");
+    }
+
+    /** Brackets an IPv6 address and drops its zone, which is valid only on the seed's machine. */
+    private static String uriHost(String ip) {
+        return ip.contains(":") && !ip.startsWith("[")
+                ? "[" + ip.replaceFirst("%.*", "") + "]"
+                : ip;
+    }
+
+    /** Returns one, three or five of the seeds with the meta role, or none if no seed has it. */
+    private static List<NodeAddress> firstVoters(Collection<HostImage> seeds) {
+        List<String> eligible =
+                seeds.stream()
+                        .filter(seed -> seed.roles().contains(HostRole.META))
+                        .map(HostImage::uri)
+                        .sorted()
+                        .toList();
+        int count = eligible.size() >= 5 ? 5 : eligible.size() >= 3 ? 3 : 1;
+        return addresses(eligible.stream().limit(count));
+    }
+
+    /** Returns the hosts to query first. The actual voters are read from the Raft group. */
+    private static List<NodeAddress> likelyVoters(List<HostImage> seeds, List<NodeAddress> nodes) {
+        List<NodeAddress> voters = firstVoters(seeds);
+        return voters.isEmpty() ? List.of(nodes.getFirst()) : voters;
+    }
+
+    private static List<HostImage> seedHosts(LocalHost local, SeedSurvey survey) {
+        var hosts = new ArrayList<HostImage>();
+        survey.reports()
+                .forEach(
+                        (seed, report) ->
+                                hosts.add(
+                                        new HostImage(
+                                                report.name(),
+                                                report.nodeId(),
+                                                local.uriOf(seed),
+                                                report.roles(),
+                                                report.zone(),
+                                                false)));
+        return hosts;
+    }
+
+    /** Returns the addresses of the other seeds that belong to a cluster, by cluster id. */
+    private static Map<String, List<String>> otherSeedsByCluster(
+            LocalHost local, SeedSurvey survey) {
+        var clusters = new TreeMap<String, List<String>>();
+        survey.reports()
+                .forEach(
+                        (seed, report) -> {
+                            String clusterId = report.clusterId();
+                            if (!clusterId.isEmpty() && !report.nodeId().equals(local.nodeId())) {
+                                clusters.computeIfAbsent(clusterId, _ -> new ArrayList<>())
+                                        .add(seed);
+                            }
+                        });
+        return clusters;
+    }
+
+    private static List<String> unreachableSeeds(SeedSurvey survey) {
+        return survey.failures().entrySet().stream()
+                .map(
+                        seed ->
+                                "seed "
+                                        + seed.getKey()
+                                        + " is unreachable ("
+                                        + seed.getValue()
+                                        + "); start it, or correct cluster.seeds")
+                .toList();
+    }
+
+    private static Refuse foreignDirectory(String clusterId, String evidence) {
+        return new Refuse(
+                "This node's data directory belongs to cluster "
+                        + clusterId
+                        + ", but "
+                        + evidence
+                        + ". Correct data_dir or cluster.seeds. To join as a new node, use an empty"
+                        + " data_dir.");
+    }
+
+    private static boolean storesData(HostImage host) {
+        return host.roles().contains(HostRole.INGEST);
+    }
+
+    private static boolean collide(HostImage one, HostImage other) {
+        return one.name().equals(other.name())
+                || one.nodeId().equals(other.nodeId())
+                || one.uri().equals(other.uri());
+    }
+
+    private static List<NodeAddress> addresses(Stream<String> uris) {
+        return uris.distinct().map(NodeAddress::parse).toList();
+    }
+}
