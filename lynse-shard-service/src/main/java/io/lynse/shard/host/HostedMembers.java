@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,10 +64,13 @@ final class HostedMembers implements AutoCloseable {
         updateGauges();
     }
 
-    /** Waits until each member has opened or failed to open, or until the deadline. */
-    void awaitOpened(Deadline deadline) {
+    /** Waits until each named member has opened or failed to open, or until the deadline. */
+    void awaitOpened(Collection<String> names, Deadline deadline) {
         try {
-            for (MemberSupervisor member : supervisors.values()) member.awaitFirstAttempt(deadline);
+            for (String name : names) {
+                MemberSupervisor member = supervisors.get(name);
+                if (member != null) member.awaitFirstAttempt(deadline);
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -26,6 +26,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,6 +47,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     /** A member with a longer recovery finishes it in the background. */
     private static final Duration OPEN_WAIT = Duration.ofSeconds(30);
 
+    private static final Duration CREATE_WAIT = Duration.ofSeconds(5);
     private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
@@ -195,7 +197,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                     .addKeyValue("reason", failure.toString())
                     .log("cannot delete the files of a removed member");
         }
-        members.awaitOpened(Deadline.after(OPEN_WAIT));
+        members.awaitOpened(members.names(), Deadline.after(OPEN_WAIT));
     }
 
     /** Returns the id of the host's data directory, which is also its Raft id. */
@@ -215,12 +217,18 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
 
     /**
      * Creates the members that the image puts on this host, and deletes those that were removed.
-     * Both happen in the background. An image that is older than an earlier one is ignored.
+     * Waits briefly for new members to open; deletions finish in the background. An image that is
+     * older than an earlier one is ignored.
      *
      * @throws HostException if the image belongs to another cluster; nothing is changed
      */
-    public synchronized void reconcile(ClusterImage image) {
-        if (stopping) return;
+    public void reconcile(ClusterImage image) {
+        members.awaitOpened(startChanges(image), Deadline.after(CREATE_WAIT));
+    }
+
+    /** Returns the names of the members that are being created. */
+    private synchronized List<String> startChanges(ClusterImage image) {
+        if (stopping) return List.of();
         Topology topology = image.topology();
         if (topology == null) {
             throw new HostException(
@@ -231,7 +239,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         }
         String ownCluster = clusterId().orElse(null);
         if (ownCluster == null) {
-            if (!topology.hosts().containsKey(settings.name())) return;
+            if (!topology.hosts().containsKey(settings.name())) return List.of();
             directory.joinCluster(image.clusterId());
         } else if (!ownCluster.equals(image.clusterId())) {
             throw new HostException(
@@ -244,11 +252,12 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                             + "; correct cluster.seeds, or specify an empty data_dir");
         }
         // An older image could bring back a deleted member.
-        if (image.metaEpoch() < reconciledEpoch) return;
+        if (image.metaEpoch() < reconciledEpoch) return List.of();
         reconciledEpoch = image.metaEpoch();
         var changes = MemberChanges.decide(image, topology, settings.name(), members.names());
         changes.create().forEach(members::open);
         changes.delete().forEach(members::delete);
+        return changes.create();
     }
 
     @Override
