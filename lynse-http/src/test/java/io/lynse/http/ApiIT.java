@@ -49,7 +49,9 @@ class ApiIT {
                 .contains("\"message\":\"LynseDB HTTP API\"")
                 .contains("\"status\":\"success\"");
         assertThat(text(server.get("/healthz"))).isEqualTo("{\"status\":\"ok\"}");
-        assertThat(text(server.get("/health"))).isEqualTo("{\"status\":\"ok\"}");
+        assertThat(text(server.get("/health")))
+                .startsWith("{\"data\":{\"degraded\":false,\"status\":\"healthy\",\"version\":")
+                .endsWith("},\"status\":\"ok\"}");
         assertThat(body(server.get("/readyz")).get("root_path").asString()).isEqualTo("/data");
     }
 

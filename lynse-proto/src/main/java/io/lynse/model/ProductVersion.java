@@ -7,9 +7,14 @@ public final class ProductVersion {
 
     private ProductVersion() {}
 
-    /** Returns the output of {@code --version}. The number comes from the jar's manifest. */
+    /** Returns the output of {@code --version}. */
     public static String line() {
+        return "lynse " + number();
+    }
+
+    /** Returns the version number from the jar's manifest. */
+    public static String number() {
         String version = ProductVersion.class.getPackage().getImplementationVersion();
-        return "lynse " + Objects.requireNonNullElse(version, "(development build)");
+        return Objects.requireNonNullElse(version, "(development build)");
     }
 }

@@ -34,6 +34,12 @@ final class CoordinatorInfo implements ServiceInfo {
     }
 
     @Override
+    public boolean isDegraded() {
+        return !authority.quorumHealth().hasQuorum()
+                || !ClusterProblems.of(authority.image(), health).isEmpty();
+    }
+
+    @Override
     public Readiness readiness() {
         return authority.image().groups().keySet().stream()
                 .filter(group -> health.group(group).isEmpty())

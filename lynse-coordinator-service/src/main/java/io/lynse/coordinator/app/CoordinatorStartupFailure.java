@@ -5,11 +5,11 @@ import io.lynse.coordinator.config.ConfigException;
 import org.springframework.boot.web.server.PortInUseException;
 
 /** Turns a startup failure into one line that names the port, file or flag, and says what to do. */
-final class CoordinatorStartupFailure {
+public final class CoordinatorStartupFailure {
 
     private CoordinatorStartupFailure() {}
 
-    static String explain(Throwable failed) {
+    public static String explain(Throwable failed) {
         Throwable rootCause = failed;
         for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConfigException invalid) return invalid.getMessage();

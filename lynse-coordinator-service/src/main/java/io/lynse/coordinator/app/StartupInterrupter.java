@@ -6,12 +6,12 @@ import java.util.function.Supplier;
  * Lets SIGTERM interrupt a blocked startup. Spring's shutdown hook waits for startup to finish,
  * which can take a long time if the coordinator is waiting for other nodes.
  */
-final class StartupInterrupter {
+public final class StartupInterrupter {
 
     private StartupInterrupter() {}
 
     /** Runs a startup step, and interrupts it if the JVM begins to shut down. */
-    static <T> T runInterruptibly(Supplier<T> step) {
+    public static <T> T runInterruptibly(Supplier<T> step) {
         Thread starting = Thread.currentThread();
         var hook = new Thread(starting::interrupt, "interrupt-start");
         Runtime.getRuntime().addShutdownHook(hook);

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +42,17 @@ final class OptionSources implements IDefaultValueProvider {
      * reads the arguments.
      */
     static OptionSources of(List<String> args, Map<String, String> environment) {
+        return of(
+                args, environment, path -> path == null ? ConfigFile.NONE : ConfigFile.read(path));
+    }
+
+    /**
+     * Like {@link #of(List, Map)}, with a reader that gets null if there is no {@code --config}.
+     */
+    static OptionSources of(
+            List<String> args,
+            Map<String, String> environment,
+            Function<@Nullable Path, ConfigFile> reader) {
         Path path = null;
         for (int i = 0; i < args.size(); i++) {
             String arg = args.get(i);
@@ -48,8 +60,7 @@ final class OptionSources implements IDefaultValueProvider {
                 path = Path.of(arg.substring(CONFIG.length() + 1));
             } else if (arg.equals(CONFIG) && i + 1 < args.size()) path = Path.of(args.get(i + 1));
         }
-        return new OptionSources(
-                environment, path == null ? ConfigFile.NONE : ConfigFile.read(path));
+        return new OptionSources(environment, reader.apply(path));
     }
 
     @Override

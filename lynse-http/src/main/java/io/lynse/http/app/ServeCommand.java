@@ -2,13 +2,18 @@ package io.lynse.http.app;
 
 import io.lynse.model.ProductVersion;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Parses and runs a serve command. An invalid setting produces one line on standard error and exit
@@ -30,12 +35,44 @@ public final class ServeCommand {
             ServeOptions options,
             List<String> args,
             Map<String, String> environment) {
+        return run(command, options, args, () -> OptionSources.of(args, environment));
+    }
+
+    /**
+     * Runs a command whose {@code --config} file has its own format.
+     *
+     * @param reader gets the file, or null if there is none, and returns the values of options by
+     *     their names with underscores; it may throw {@link SettingsException}
+     * @return the exit code
+     */
+    public static int run(
+            Object command,
+            ServeOptions options,
+            List<String> args,
+            Map<String, String> environment,
+            Function<@Nullable Path, Map<String, String>> reader) {
+        return run(
+                command,
+                options,
+                args,
+                () ->
+                        OptionSources.of(
+                                args,
+                                environment,
+                                path -> new ConfigFile(path, reader.apply(path), List.of())));
+    }
+
+    private static int run(
+            Object command,
+            ServeOptions options,
+            List<String> args,
+            Supplier<OptionSources> readSources) {
         shortenDnsCaching();
         var line = new CommandLine(command).setHelpFactory(ServeCommand::help);
         line.getCommandSpec().version(ProductVersion.line());
         OptionSources sources;
         try {
-            sources = OptionSources.of(args, environment);
+            sources = readSources.get();
         } catch (SettingsException invalid) {
             return reportUsageError(line, invalid.getMessage());
         }

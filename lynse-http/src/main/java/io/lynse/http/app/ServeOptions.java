@@ -264,6 +264,10 @@ public final class ServeOptions {
         return apiKey;
     }
 
+    public List<String> acceptedApiKeys() {
+        return acceptedApiKeys;
+    }
+
     public boolean internalRpc() {
         return !disableInternalRpc;
     }

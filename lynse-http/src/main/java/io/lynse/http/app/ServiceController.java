@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.codec.JsonOut;
+import io.lynse.model.ProductVersion;
 
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -27,8 +28,21 @@ final class ServiceController {
         send(response, 200, serviceInfo.root());
     }
 
-    @GetMapping({"/healthz", "/health"})
+    /** Adds LynxDB's {@code data} member to the liveness response. The status is always 200. */
+    @GetMapping("/health")
     void health(HttpServletResponse response) throws IOException {
+        boolean degraded = serviceInfo.isDegraded();
+        var data = new TreeMap<String, Object>();
+        data.put("status", degraded ? "degraded" : "healthy");
+        data.put("degraded", degraded);
+        data.put("version", ProductVersion.number());
+        var body = new TreeMap<>(serviceInfo.health());
+        body.put("data", data);
+        send(response, 200, body);
+    }
+
+    @GetMapping("/healthz")
+    void liveness(HttpServletResponse response) throws IOException {
         send(response, 200, serviceInfo.health());
     }
 

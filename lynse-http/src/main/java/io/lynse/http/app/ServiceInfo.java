@@ -21,6 +21,11 @@ public interface ServiceInfo {
      */
     Map<String, Object> health();
 
+    /** Returns whether {@code GET /health} reports a problem. Must not contact a peer. */
+    default boolean isDegraded() {
+        return !readiness().ready();
+    }
+
     /** Returns the response to {@code GET /readyz}. */
     Readiness readiness();
 
@@ -59,6 +64,11 @@ public interface ServiceInfo {
             @Override
             public Map<String, Object> health() {
                 return Map.of("status", "ok");
+            }
+
+            @Override
+            public boolean isDegraded() {
+                return !ready.getAsBoolean() || !problems.get().isEmpty();
             }
 
             @Override

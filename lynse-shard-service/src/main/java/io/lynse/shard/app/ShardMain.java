@@ -28,6 +28,9 @@ import java.util.function.Consumer;
 public final class ShardMain implements Callable<Integer> {
 
     private static final String BENCH = "bench";
+    private static final String SHUTDOWN_PHASE_PROPERTY =
+            "spring.lifecycle.timeout-per-shutdown-phase";
+    private static final String SHUTDOWN_PHASE_TIMEOUT = "10s";
 
     @Mixin private final ServeOptions options = new ServeOptions();
 
@@ -57,6 +60,27 @@ public final class ShardMain implements Callable<Integer> {
         if (code != 0) System.exit(code);
     }
 
+    /**
+     * Starts a single node without a gRPC listener, for another command.
+     *
+     * @return the exit code: 0 once the node is serving
+     */
+    public static int startStandalone(String command, ServeOptions options) {
+        Map<String, Object> properties =
+                Map.of(
+                        "lynse.grpc.enabled",
+                        false,
+                        SHUTDOWN_PHASE_PROPERTY,
+                        SHUTDOWN_PHASE_TIMEOUT);
+        try {
+            FatalErrorShutdown.startMonitor(options.application(ShardNode.class, properties).run());
+            return 0;
+        } catch (RuntimeException failed) {
+            System.err.println(command + ": " + ShardStartupException.explain(failed));
+            return 1;
+        }
+    }
+
     @Override
     public Integer call() {
         System.out.printf(
@@ -81,8 +105,8 @@ public final class ShardMain implements Callable<Integer> {
                         Map.of(
                                 "lynse.grpc.enabled",
                                 options.internalRpc(),
-                                "spring.lifecycle.timeout-per-shutdown-phase",
-                                "10s"));
+                                SHUTDOWN_PHASE_PROPERTY,
+                                SHUTDOWN_PHASE_TIMEOUT));
         // Without the flag, the property stays unset so that the environment can set it.
         if (adoptCopy) properties.put("lynse.adopt-copy", true);
         return properties;
