@@ -32,6 +32,7 @@
     <module>lynse-http</module>
     <module>lynse-shard-service</module>
     <module>lynse-coordinator-service</module>
+    <module>lynse-node</module>
     <module>lynse-cli</module>
     <module>lynse-bench</module>
     <module>lynse-cluster-tests</module>
@@ -92,6 +93,7 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><version>${project.version}</version></dependency>

@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>

@@ -56,6 +56,7 @@ final class Borders {
                 module("http", "RouteKnowsEngine"),
                 module("shard", "ShardKnowsCoordinator"),
                 module("coordinator", "CoordinatorKnowsEngine"),
+                module("node", "NodeKnowsCli"),
                 module("bench", "BenchKnowsCli"),
                 module("cli", "CommandKnowsHttp"));
     }

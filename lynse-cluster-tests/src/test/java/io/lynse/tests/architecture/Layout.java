@@ -43,6 +43,7 @@ record Layout(String root) {
                     Map.entry("http", Set.of()),
                     Map.entry("shard", Set.of("metadata", "storage", "engine", "http")),
                     Map.entry("coordinator", Set.of("metadata", "http")),
+                    Map.entry("node", Set.of("metadata", "http", "shard", "coordinator")),
                     Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
                     Map.entry("cli", Set.of()));
 

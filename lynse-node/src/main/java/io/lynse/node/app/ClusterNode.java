@@ -1,0 +1,158 @@
+package io.lynse.node.app;
+
+import io.lynse.coordinator.app.CoordinatorNode;
+import io.lynse.coordinator.app.StartupInterrupter;
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.formation.HostBootstrap;
+import io.lynse.coordinator.formation.LocalHost;
+import io.lynse.coordinator.lease.LeaseElector;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.http.app.HttpApi;
+import io.lynse.http.app.RequestBudgets;
+import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.tls.Tls;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.HostedUri;
+import io.lynse.node.config.HostPort;
+import io.lynse.node.config.NodeConfig.ClusterBlock;
+import io.lynse.shard.host.HostSettings;
+import io.lynse.shard.host.ReplicaHost;
+
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
+import org.springframework.context.event.ContextClosedEvent;
+
+import java.time.Duration;
+
+/**
+ * Builds the object graph of an equal node: a coordinator plus a {@link ReplicaHost}.
+ *
+ * <p>The dependencies give the start order: open the cluster port, find the seeds, load the
+ * metadata, register, create the members, and then start the coordinator's monitors and HTTP. On
+ * SIGTERM, the primaries hand over, the coordinator releases its lease, HTTP drains, and the host
+ * closes last.
+ */
+@Configuration(proxyBeanMethods = false)
+@Import(CoordinatorNode.class)
+class ClusterNode {
+
+    /** Nodes start in any order, so only SIGTERM ends the wait for the seeds. */
+    private static final Duration UNLIMITED = Duration.ofDays(3650);
+
+    @Bean
+    ReplicaHost replicaHost(ClusterNodeSettings node, Tls tls, RequestBudgets budgets) {
+        ClusterBlock cluster = node.cluster();
+        return ReplicaHost.start(
+                new HostSettings(
+                        node.dataDir(),
+                        cluster.nodeId(),
+                        node.bindHost(),
+                        cluster.grpcPort(),
+                        cluster.seeds(),
+                        cluster.roles(),
+                        cluster.zone(),
+                        cluster.groups(),
+                        cluster.replicationFactor()),
+                node.nodeKeys(),
+                tls,
+                budgets::request);
+    }
+
+    @Bean
+    HostBootstrap.Result bootstrap(ClusterNodeSettings node, ReplicaHost host, Tls tls) {
+        ClusterBlock cluster = node.cluster();
+        var local =
+                new LocalHost(
+                        cluster.nodeId(),
+                        host.nodeId(),
+                        host.clusterId().orElse(null),
+                        cluster.grpcPort(),
+                        tls.hasCertificate(),
+                        cluster.advertise(),
+                        cluster.seeds(),
+                        cluster.roles(),
+                        cluster.zone(),
+                        cluster.groups(),
+                        cluster.replicationFactor(),
+                        node.statePath());
+        // The coordinator's own clients do not exist yet, because they depend on this result.
+        try (ShardClients clients = ShardClients.overNetwork(node.nodeKeys().own(), tls)) {
+            return StartupInterrupter.runInterruptibly(
+                    () -> HostBootstrap.resolve(local, clients, Deadline.after(UNLIMITED)));
+        }
+    }
+
+    @Bean
+    CoordinatorSettings coordinatorSettings(
+            ClusterNodeSettings node, HostBootstrap.Result bootstrap) {
+        HostedUri self = HostedUri.parse(bootstrap.self().uri()).orElseThrow();
+        return new CoordinatorSettings(
+                bootstrap.cluster(),
+                node.statePath(),
+                node.nodeKeys(),
+                node.cluster().nodeId(),
+                (self.secure() ? "https://" : "http://")
+                        + new HostPort(self.host(), node.httpPort()),
+                CoordinatorSettings.DEFAULT_LEASE,
+                bootstrap.owners(),
+                UNLIMITED);
+    }
+
+    @Bean(initMethod = "start")
+    MemberReconciler memberReconciler(
+            ReplicaHost host, HostBootstrap.Result bootstrap, MetadataAuthority authority) {
+        return StartupInterrupter.runInterruptibly(
+                () -> {
+                    HostBootstrap.register(bootstrap.self(), authority, Deadline.after(UNLIMITED));
+                    return new MemberReconciler(authority, host::reconcile);
+                });
+    }
+
+    /** Delays the lease and the monitors, which depend on it, until this host's members exist. */
+    @Bean
+    static BeanFactoryPostProcessor leaseAfterMembers() {
+        return new AbstractDependsOnBeanFactoryPostProcessor(
+                LeaseElector.class, "memberReconciler") {};
+    }
+
+    @Bean
+    @Primary
+    ClusterNodeInfo clusterNodeInfo(
+            @Qualifier("serviceInfo") ServiceInfo coordinator,
+            HostBootstrap.Result bootstrap,
+            MetadataAuthority authority,
+            MemberReconciler members) {
+        return new ClusterNodeInfo(
+                coordinator, bootstrap.self(), authority::image, members::hasReconciled);
+    }
+
+    /**
+     * Spring publishes this event before it stops any lifecycle bean. A switchover needs the lease
+     * holder, which may be this node.
+     */
+    @Bean
+    ApplicationListener<ContextClosedEvent> handOver(ReplicaHost host, ClusterNodeInfo info) {
+        return _ -> {
+            info.markStopping();
+            host.drain();
+        };
+    }
+
+    /** Runs after the API key check and before a request is forwarded. */
+    @Bean
+    FilterRegistrationBean<RoleFilter> roleFilter(ClusterNodeSettings node) {
+        var registration = new FilterRegistrationBean<>(new RoleFilter(node.cluster().nodeId()));
+        registration.setOrder(HttpApi.FILTERS_END - 1);
+        registration.addUrlPatterns("/*");
+        registration.setEnabled(!RoleFilter.servesData(node.cluster().roles()));
+        return registration;
+    }
+}

@@ -1,0 +1,79 @@
+package io.lynse.node.app;
+
+import io.lynse.coordinator.peer.ForwardPolicy;
+import io.lynse.coordinator.peer.HttpPeers;
+import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.model.cluster.HostRole;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Rejects the data requests of clients, on a node that has neither the query role nor the ingest
+ * role.
+ */
+final class RoleFilter implements Filter {
+
+    private static final int MISDIRECTED_REQUEST = 421;
+    private static final Set<String> OPERATOR_PATHS =
+            Set.of(
+                    "/",
+                    "/health",
+                    "/healthz",
+                    "/readyz",
+                    "/metrics",
+                    "/meters",
+                    "/cluster_info",
+                    "/coordinator_status",
+                    HttpPeers.PATH);
+
+    private final HttpRejection rejection;
+
+    RoleFilter(String nodeName) {
+        rejection =
+                new HttpRejection(
+                        MISDIRECTED_REQUEST,
+                        "wrong_node_role",
+                        "node "
+                                + nodeName
+                                + " serves no data, because its cluster.roles has neither query nor"
+                                + " ingest; send the request to a node with one of these roles");
+    }
+
+    static boolean servesData(Set<HostRole> roles) {
+        return roles.contains(HostRole.QUERY) || roles.contains(HostRole.INGEST);
+    }
+
+    /**
+     * Returns whether a node that serves no data accepts a request.
+     *
+     * @param forwarded whether another node forwarded the request; any node can hold the lease, and
+     *     must then execute catalog changes
+     */
+    static boolean accepts(String path, boolean forwarded) {
+        return OPERATOR_PATHS.contains(path)
+                || Stream.of("/cluster/", "/api/v1/cluster/", "/meters/").anyMatch(path::startsWith)
+                || (forwarded && ForwardPolicy.isControl(path));
+    }
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        var http = (HttpServletRequest) request;
+        if (accepts(http.getRequestURI(), http.getHeader(ForwardPolicy.PROXIED) != null)) {
+            chain.doFilter(request, response);
+        } else {
+            HttpErrors.json((HttpServletResponse) response, rejection);
+        }
+    }
+}

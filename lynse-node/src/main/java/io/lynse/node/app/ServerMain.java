@@ -1,0 +1,228 @@
+package io.lynse.node.app;
+
+import io.lynse.coordinator.app.CoordinatorStartupFailure;
+import io.lynse.http.app.Env;
+import io.lynse.http.app.ServeCommand;
+import io.lynse.http.app.ServeOptions;
+import io.lynse.http.app.SettingsException;
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.node.config.HostPort;
+import io.lynse.node.config.NodeConfig;
+import io.lynse.node.config.NodeConfig.ClusterBlock;
+import io.lynse.shard.app.ShardMain;
+import io.lynse.shard.host.HostException;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** Runs {@code lynse server [--config FILE]}. */
+@Command(
+        name = ServerMain.NAME,
+        description =
+                "Runs a node of a cluster of equal nodes. Without a cluster block in the"
+                        + " configuration, runs a single node.",
+        sortOptions = false,
+        modelTransformer = ServerMain.ServerFlags.class)
+public final class ServerMain implements Callable<Integer> {
+
+    static final String NAME = "lynse server";
+
+    @Mixin private final ServeOptions serve = new ServeOptions();
+
+    @Option(
+            names = "--shard-api-key",
+            paramLabel = "KEY",
+            description = "key that nodes send to each other; default: the value of --api-key")
+    @Env("LYNSE_SHARD_API_KEY")
+    private @Nullable String shardApiKey;
+
+    @Option(
+            names = "--accepted-shard-api-keys",
+            paramLabel = "KEY",
+            split = ",",
+            description = "additional keys that other nodes may send, for key rotation")
+    @Env("LYNSE_ACCEPTED_SHARD_API_KEYS")
+    private List<String> acceptedShardApiKeys = List.of();
+
+    private @Nullable ClusterBlock cluster;
+
+    private ServerMain() {}
+
+    public static void main(String[] args) {
+        int code = run(List.of(args), System.getenv());
+        // On success, the server's threads keep the process running.
+        if (code != 0) System.exit(code);
+    }
+
+    static int run(List<String> args, Map<String, String> environment) {
+        var main = new ServerMain();
+        return ServeCommand.run(
+                main, main.serve, args, environment, file -> main.readConfig(file, environment));
+    }
+
+    private Map<String, String> readConfig(@Nullable Path file, Map<String, String> environment) {
+        Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")));
+        NodeConfig config = NodeConfig.read(file, environment, home);
+        config.warnings().forEach(warning -> System.err.println("lynse: warning: " + warning));
+        cluster = config.cluster();
+        return config.flagDefaults();
+    }
+
+    @Override
+    public Integer call() {
+        if (!serve.role().equals("single")) {
+            throw new SettingsException(
+                    "--role and LYNSE_ROLE apply only to lynse serve; use cluster.roles");
+        }
+        try {
+            checkPortIsFree("listen", new HostPort(serve.host(), serve.port()));
+            return cluster == null ? startSingleNode() : startClusterNode(cluster);
+        } catch (SettingsException invalid) {
+            throw invalid;
+        } catch (IOException unusable) {
+            System.err.println(NAME + ": " + unusable.getMessage());
+            return 1;
+        } catch (RuntimeException failed) {
+            System.err.println(NAME + ": " + explain(failed));
+            return 1;
+        }
+    }
+
+    private static String explain(RuntimeException failed) {
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof HostException) return String.valueOf(cause.getMessage());
+        }
+        return CoordinatorStartupFailure.explain(failed);
+    }
+
+    private int startSingleNode() {
+        if (Files.exists(serve.dataDir().resolve(ClusterNodeSettings.STATE_FILE))) {
+            throw new SettingsException(
+                    "data_dir "
+                            + serve.dataDir()
+                            + " belongs to a cluster node, but the configuration has no cluster"
+                            + " block; add the block, or choose another data_dir");
+        }
+        System.out.printf(
+                "Starting Lynse on %s:%d (data: %s)%n",
+                serve.host(), serve.port(), serve.dataDir());
+        return ShardMain.startStandalone(NAME, serve);
+    }
+
+    private int startClusterNode(ClusterBlock block) throws IOException {
+        if (!serve.internalRpc()) {
+            throw new SettingsException(
+                    "a cluster node needs its cluster port; remove --disable-internal-rpc and"
+                            + " LYNSE_DISABLE_INTERNAL_RPC");
+        }
+        if (serve.port() == 0 || serve.port() == block.grpcPort()) {
+            throw new SettingsException(
+                    "listen needs a fixed port that differs from cluster.grpc_port ("
+                            + block.grpcPort()
+                            + "), such as 3100");
+        }
+        var settings =
+                new ClusterNodeSettings(
+                        block, serve.dataDir(), serve.host(), serve.port(), nodeKeys());
+        checkPortIsFree("cluster.grpc_port", new HostPort(serve.host(), block.grpcPort()));
+        System.out.printf(
+                "Starting Lynse node %s on %s:%d (cluster port: %d, data: %s)%n",
+                block.nodeId(), serve.host(), serve.port(), block.grpcPort(), serve.dataDir());
+        SpringApplication application =
+                serve.application(
+                        ClusterNode.class,
+                        Map.of("spring.lifecycle.timeout-per-shutdown-phase", "10s"));
+        application.addInitializers(
+                context ->
+                        context.getBeanFactory()
+                                .registerSingleton("clusterNodeSettings", settings));
+        application.run();
+        return 0;
+    }
+
+    /**
+     * The client keys are the default, so that {@code --api-key} alone never leaves the cluster
+     * port open.
+     */
+    private ApiKeys nodeKeys() {
+        try {
+            if (shardApiKey != null && !shardApiKey.isEmpty()) {
+                return new ApiKeys(shardApiKey, acceptedShardApiKeys);
+            }
+            return new ApiKeys(
+                    serve.apiKey(),
+                    acceptedShardApiKeys.isEmpty()
+                            ? serve.acceptedApiKeys()
+                            : acceptedShardApiKeys);
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingsException(
+                    "--accepted-api-keys or --accepted-shard-api-keys: " + invalid.getMessage());
+        }
+    }
+
+    /** Fails early, because the HTTP port is bound only after the node has joined the cluster. */
+    private static void checkPortIsFree(String key, HostPort address) throws IOException {
+        var socketAddress = new InetSocketAddress(address.host(), address.port());
+        if (socketAddress.isUnresolved()) {
+            throw new IOException(
+                    "listen: unknown host '"
+                            + address.host()
+                            + "'; use an address of this machine, or 0.0.0.0");
+        }
+        try (var socket = new ServerSocket()) {
+            socket.bind(socketAddress);
+        } catch (IOException failed) {
+            throw new IOException(
+                    key
+                            + ": cannot listen on "
+                            + address
+                            + ": "
+                            + failed.getMessage()
+                            + "; stop the process that uses the port, or change "
+                            + key,
+                    failed);
+        }
+    }
+
+    /** Adapts the help text of the flags that {@code lynse serve} defines. */
+    static final class ServerFlags implements IModelTransformer {
+
+        private static final Map<String, String> DESCRIPTIONS =
+                Map.of(
+                        "--config", "YAML configuration file",
+                        "--host", "overrides the host of 'listen'; default localhost",
+                        "--port", "overrides the port of 'listen'; default 3100",
+                        "--data-dir", "overrides 'data_dir'; default ~/.local/share/lynse");
+        private static final List<String> HIDDEN =
+                List.of("--role", "--workers", "--disable-internal-rpc");
+
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            for (OptionSpec option : List.copyOf(command.options())) {
+                OptionSpec.Builder changed =
+                        option.toBuilder().hidden(HIDDEN.contains(option.longestName()));
+                String description = DESCRIPTIONS.get(option.longestName());
+                if (description != null) changed.description(description);
+                // Adding every option again preserves their order.
+                command.remove(option).addOption(changed.build());
+            }
+            return command;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.lynse.node.config;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The keys of the configuration file, each with the check of its value. */
+enum ConfigKey {
+    LISTEN("listen", Use.NODE, HostPort::parseListen),
+    DATA_DIR("data_dir", Use.NODE),
+    LOG_LEVEL("log_level", Use.FLAG, ValueSyntax.oneOf("error", "warn", "info", "debug", "trace")),
+    LOG_FORMAT("log_format", Use.FLAG, ValueSyntax.oneOf("auto", "json", "text")),
+    API_KEY("api_key", Use.FLAG),
+    ACCEPTED_API_KEYS("accepted_api_keys", Use.FLAG),
+    SHARD_API_KEY("shard_api_key", Use.FLAG),
+    ACCEPTED_SHARD_API_KEYS("accepted_shard_api_keys", Use.FLAG),
+    TLS_CERTIFICATE("tls_certificate", Use.FLAG),
+    TLS_PRIVATE_KEY("tls_private_key", Use.FLAG),
+    TLS_AUTHORITY("tls_authority", Use.FLAG),
+    NODE_ID("cluster.node_id", Use.NODE, ValueSyntax::name),
+    ROLES("cluster.roles", Use.NODE, ValueSyntax::roles),
+    SEEDS("cluster.seeds", Use.NODE, ValueSyntax::seeds),
+    GRPC_PORT("cluster.grpc_port", Use.NODE, ValueSyntax.between(1, 65_535)),
+    ADVERTISE("cluster.advertise", Use.NODE, text -> HostPort.parse(text, NodeConfig.GRPC_PORT)),
+    GROUPS("cluster.groups", Use.NODE, ValueSyntax.between(1, 100)),
+    ZONE("cluster.zone", Use.NODE, ValueSyntax::name),
+    REPLICATION_FACTOR("cluster.replication_factor", Use.NODE, ValueSyntax.between(1, 9)),
+    PARTITION_COUNT("cluster.partition_count", Use.NONE, ValueSyntax.between(1, 65_536)),
+    RETENTION("retention", Use.NONE, ValueSyntax::duration),
+    S3_BUCKET("storage.s3_bucket", Use.NONE),
+    S3_REGION("storage.s3_region", Use.NONE),
+    S3_PREFIX("storage.s3_prefix", Use.NONE),
+    S3_ENDPOINT("storage.s3_endpoint", Use.NONE, ValueSyntax::httpUrl),
+    S3_FORCE_PATH_STYLE(
+            "storage.s3_force_path_style", Use.NONE, ValueSyntax.oneOf("true", "false")),
+    COMPRESSION("storage.compression", Use.NONE, ValueSyntax.oneOf("lz4", "zstd")),
+    FLUSH_THRESHOLD("storage.flush_threshold", Use.NONE, ValueSyntax::bytes),
+    CACHE_MAX_BYTES("storage.cache_max_bytes", Use.NONE, ValueSyntax::bytes),
+    SEGMENT_CACHE_SIZE("storage.segment_cache_size", Use.NONE, ValueSyntax::bytes),
+    MAX_CONCURRENT("query.max_concurrent", Use.NONE, ValueSyntax.between(1, 1_000_000)),
+    ES_VERSION("ingest.es_compat.advertised_version", Use.NONE),
+    OTLP_LISTEN("ingest.otlp.http_listen", Use.NONE, HostPort::parseListen);
+
+    /** What the node does with a key's value. */
+    enum Use {
+        /** {@link NodeConfig} interprets the value. */
+        NODE,
+        /** The value is the default of the flag with the same name. */
+        FLAG,
+        /** The value is only validated, because its feature does not exist yet. */
+        NONE
+    }
+
+    final String path;
+    final Use use;
+
+    /** Throws {@link IllegalArgumentException} for an invalid value. */
+    @SuppressWarnings("ImmutableEnumChecker") // the checks have no state
+    final Consumer<String> check;
+
+    ConfigKey(String path, Use use) {
+        this(path, use, _ -> {});
+    }
+
+    ConfigKey(String path, Use use, Consumer<String> check) {
+        this.path = path;
+        this.use = use;
+        this.check = check;
+    }
+
+    static Optional<ConfigKey> at(String path) {
+        return Arrays.stream(values()).filter(key -> key.path.equals(path)).findFirst();
+    }
+
+    /** Returns whether a path, such as {@code cluster}, contains other keys. */
+    static boolean isSection(String path) {
+        return Arrays.stream(values()).anyMatch(key -> key.path.startsWith(path + "."));
+    }
+
+    boolean isList() {
+        return this == ROLES
+                || this == SEEDS
+                || this == ACCEPTED_API_KEYS
+                || this == ACCEPTED_SHARD_API_KEYS;
+    }
+
+    /** Returns the environment variables that override the key. The first one that is set wins. */
+    List<String> variables() {
+        String suffix = path.replace('.', '_').toUpperCase(Locale.ROOT);
+        return List.of("LYNSE_" + suffix, "LYNXDB_" + suffix);
+    }
+}

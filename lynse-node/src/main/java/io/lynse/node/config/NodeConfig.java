@@ -1,0 +1,184 @@
+package io.lynse.node.config;
+
+import io.lynse.http.app.SettingsException;
+import io.lynse.http.text.TextFile;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.node.config.YamlFile.Entry;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The validated configuration of {@code lynse server}. The environment overrides the file, and the
+ * file overrides the defaults.
+ *
+ * @param flagDefaults the values for flags that are not on the command line, by flag name with
+ *     underscores; may contain API keys
+ * @param cluster the {@code cluster} block, or null for a single node
+ * @param warnings one line for each unknown key, and one for all keys that have no effect
+ */
+public record NodeConfig(
+        Map<String, String> flagDefaults, @Nullable ClusterBlock cluster, List<String> warnings) {
+
+    static final int GRPC_PORT = 9400;
+    private static final String LISTEN = "localhost:3100";
+    private static final String DATA_DIR = "~/.local/share/lynse";
+    private static final int GROUPS = 12;
+    private static final int REPLICATION_FACTOR = 3;
+
+    /**
+     * The settings of a cluster node.
+     *
+     * @param seeds the addresses of the seeds, as {@code HOST:PORT}
+     * @param advertise the {@code HOST:PORT} at which other nodes reach this one, or null to detect
+     *     it
+     * @param zone the failure domain, or an empty string
+     */
+    public record ClusterBlock(
+            String nodeId,
+            Set<HostRole> roles,
+            List<String> seeds,
+            int grpcPort,
+            @Nullable String advertise,
+            String zone,
+            int groups,
+            int replicationFactor) {
+        public ClusterBlock {
+            roles = Set.copyOf(roles);
+            seeds = List.copyOf(seeds);
+        }
+    }
+
+    public NodeConfig {
+        flagDefaults = Map.copyOf(flagDefaults);
+        warnings = List.copyOf(warnings);
+    }
+
+    /**
+     * Reads the configuration.
+     *
+     * @param file the YAML file, or null if there is none
+     * @param home the directory that {@code ~} stands for in {@code data_dir}
+     * @throws SettingsException if the file cannot be read or a value is invalid
+     */
+    public static NodeConfig read(@Nullable Path file, Map<String, String> environment, Path home) {
+        if (file == null) return parse("configuration", "", environment, home);
+        try {
+            return parse(file.toString(), TextFile.read(file), environment, home);
+        } catch (TextFile.UnreadableException unreadable) {
+            throw new SettingsException("config file " + unreadable.getMessage());
+        }
+    }
+
+    static NodeConfig parse(String name, String yaml, Map<String, String> environment, Path home) {
+        YamlFile file = YamlFile.parse(name, yaml);
+        Map<ConfigKey, String> values = validatedValues(file, environment);
+
+        var flags = new HashMap<String, String>();
+        var unused = new ArrayList<String>();
+        values.forEach(
+                (key, text) -> {
+                    if (key.use == ConfigKey.Use.FLAG) flags.put(key.path, text);
+                    if (key.use == ConfigKey.Use.NONE) unused.add(key.path);
+                });
+        HostPort listen = HostPort.parseListen(values.getOrDefault(ConfigKey.LISTEN, LISTEN));
+        flags.put("host", listen.host());
+        flags.put("port", String.valueOf(listen.port()));
+        String dataDir = values.getOrDefault(ConfigKey.DATA_DIR, DATA_DIR);
+        flags.put(
+                "data_dir",
+                dataDir.equals("~") || dataDir.startsWith("~/")
+                        ? home + dataDir.substring(1)
+                        : dataDir);
+
+        var warnings = new ArrayList<>(file.warnings());
+        if (!unused.isEmpty()) {
+            warnings.add(
+                    "these keys have no effect yet, because this version has no log storage and no"
+                            + " S3 support: "
+                            + String.join(", ", unused));
+        }
+        boolean clustered =
+                file.has("cluster")
+                        || values.keySet().stream()
+                                .anyMatch(key -> key.path.startsWith("cluster."));
+        return new NodeConfig(
+                flags, clustered ? cluster(name, values, file.warnings()) : null, warnings);
+    }
+
+    private static Map<ConfigKey, String> validatedValues(
+            YamlFile file, Map<String, String> environment) {
+        var values = new EnumMap<ConfigKey, String>(ConfigKey.class);
+        for (ConfigKey key : ConfigKey.values()) {
+            Entry entry = file.entries().get(key);
+            for (String variable : key.variables().reversed()) {
+                String text = environment.getOrDefault(variable, "").strip();
+                if (!text.isEmpty()) entry = new Entry(text, "environment variable " + variable);
+            }
+            if (entry == null) continue;
+            try {
+                key.check.accept(entry.text());
+            } catch (IllegalArgumentException invalid) {
+                throw new SettingsException(
+                        entry.origin() + ": " + key.path + ": " + invalid.getMessage());
+            }
+            values.put(key, entry.text());
+        }
+        return values;
+    }
+
+    private static ClusterBlock cluster(
+            String name, Map<ConfigKey, String> values, List<String> unknownKeys) {
+        var required = new RequiredKeys(name, values, unknownKeys);
+        int grpcPort = number(values, ConfigKey.GRPC_PORT, GRPC_PORT);
+        String advertise = values.get(ConfigKey.ADVERTISE);
+        return new ClusterBlock(
+                required.get(
+                        ConfigKey.NODE_ID,
+                        "give each node its own name, such as node_id: \"node-1\""),
+                ValueSyntax.roles(
+                        required.get(
+                                ConfigKey.ROLES,
+                                "for a node that does everything, set roles: [meta, ingest,"
+                                        + " query]")),
+                ValueSyntax.seeds(
+                        required.get(
+                                ConfigKey.SEEDS,
+                                "list the same first nodes on every node, such as seeds:"
+                                        + " [\"node-1:9400\", \"node-2:9400\", \"node-3:9400\"]")),
+                grpcPort,
+                advertise == null ? null : HostPort.parse(advertise, grpcPort).toString(),
+                values.getOrDefault(ConfigKey.ZONE, ""),
+                number(values, ConfigKey.GROUPS, GROUPS),
+                number(values, ConfigKey.REPLICATION_FACTOR, REPLICATION_FACTOR));
+    }
+
+    private record RequiredKeys(
+            String file, Map<ConfigKey, String> values, List<String> unknownKeys) {
+        String get(ConfigKey key, String fix) {
+            String text = values.get(key);
+            if (text != null) return text;
+            // A misspelt or wrongly indented key is the likely cause.
+            String hint = unknownKeys.isEmpty() ? "" : ". See " + unknownKeys.getFirst();
+            throw new SettingsException(file + ": " + key.path + " is missing; " + fix + hint);
+        }
+    }
+
+    private static int number(Map<ConfigKey, String> values, ConfigKey key, int fallback) {
+        String text = values.get(key);
+        return text == null ? fallback : Integer.parseInt(text);
+    }
+
+    /** Omits the flags, because they may contain API keys. */
+    @Override
+    public String toString() {
+        return "NodeConfig[cluster=" + cluster + "]";
+    }
+}
