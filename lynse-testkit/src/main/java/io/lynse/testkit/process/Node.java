@@ -107,6 +107,11 @@ public final class Node implements AutoCloseable {
                 cache);
     }
 
+    /** Returns an equal node that is configured by {@code DIRECTORY/NAME.yaml} and listens on the port. */
+    static Node equalNode(String name, int port, Path directory) {
+        return new Node(name, Address.loopback(port), directory, List.of("server", "--config", "./" + name + ".yaml"), FAST_START_ENVIRONMENT);
+    }
+
     /**
      * Returns a node from a documented command line, such as {@code lynse serve --port PORT ...}.
      */
