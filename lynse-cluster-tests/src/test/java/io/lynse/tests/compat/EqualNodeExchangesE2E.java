@@ -8,13 +8,17 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Replays the recorded cluster exchanges against a node of a cluster with the default number of shard groups. */
+/**
+ * Replays the recorded cluster exchanges against a node of a cluster with the default number of
+ * shard groups.
+ */
 class EqualNodeExchangesE2E {
 
     @Test
     void anEqualNodeRespondsLikeACoordinator(@TempDir Path directory) throws IOException {
         try (var cluster = new EqualCluster("equal-exchanges", 3, 12)) {
-            RecordedExchangesE2E.assertMatches(cluster.start().node(1).api(), "cluster", "cluster-equal-nodes", directory);
+            RecordedExchangesE2E.assertMatches(
+                    cluster.start().node(1).api(), "cluster", "cluster-equal-nodes", directory);
         }
     }
 }

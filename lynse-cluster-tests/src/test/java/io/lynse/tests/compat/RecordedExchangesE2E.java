@@ -68,8 +68,7 @@ class RecordedExchangesE2E {
      * @param differencesName the name of the list of intended differences
      * @param directory an empty directory that the server can write to
      */
-    static void assertMatches(
-            Api api, String recordingName, String differencesName, Path directory)
+    static void assertMatches(Api api, String recordingName, String differencesName, Path directory)
             throws IOException {
         Recording recording =
                 new Recording(differencesName, Recording.read(recordingName).exchanges());

@@ -88,6 +88,15 @@ public final class MetadataRecovery {
      *     which case running it again resumes
      */
     public void recover(ClusterImage cached, Deadline deadline) {
+        // Hosts delete the members that an image lacks, and a cache can predate a replica move.
+        if (cached.topology() != null) {
+            throw new ConfigException(
+                    "cannot recover the metadata of cluster "
+                            + cached.clusterId()
+                            + ": recovery from a cache is not supported for a cluster of equal"
+                            + " nodes. Restore the data directories of a quorum of the metadata"
+                            + " owners");
+        }
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, query(cached));
         if (!plan.problems().isEmpty()) {
             throw new ConfigException(

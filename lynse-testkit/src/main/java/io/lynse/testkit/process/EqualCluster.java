@@ -26,7 +26,7 @@ public final class EqualCluster implements AutoCloseable {
 
     /** Configures the seed nodes {@code node-1} and so on, without starting them. */
     public EqualCluster(String test, int seeds, int groups, String... flags) throws IOException {
- this.flags = flags.clone();
+        this.flags = flags.clone();
         this.directory = Repository.freshDirectory(test);
         this.groups = groups;
         this.seedPorts = FreePorts.find(seeds);
@@ -49,7 +49,10 @@ public final class EqualCluster implements AutoCloseable {
     private Node configure(int grpcPort) throws IOException {
         String name = "node-" + (nodes.size() + 1);
         int httpPort = FreePorts.find(1).getFirst();
-        String seeds = seedPorts.stream().map(port -> "\"127.0.0.1:" + port + "\"").collect(Collectors.joining(", "));
+        String seeds =
+                seedPorts.stream()
+                        .map(port -> "\"127.0.0.1:" + port + "\"")
+                        .collect(Collectors.joining(", "));
         Files.writeString(
                 directory.resolve(name + ".yaml"),
                 """
@@ -61,7 +64,8 @@ public final class EqualCluster implements AutoCloseable {
                   seeds: [%s]
                   grpc_port: %d
                   groups: %d
-                """.formatted(httpPort, name, name, seeds, grpcPort, groups));
+                """
+                        .formatted(httpPort, name, name, seeds, grpcPort, groups));
         Node node = Node.equalNode(name, httpPort, directory).withFlags(flags);
         nodes.add(node);
         return node;
@@ -88,7 +92,10 @@ public final class EqualCluster implements AutoCloseable {
                 .until(() -> status(node), condition);
     }
 
-    /** Waits until every replica is in sync, no move is running, and the given number of nodes is up. */
+    /**
+     * Waits until every replica is in sync, no move is running, and the given number of nodes is
+     * up.
+     */
     public static JsonNode awaitHealthy(Node node, int nodesUp) {
         return awaitStatus(node, status -> isHealthy(status, nodesUp));
     }
@@ -97,7 +104,11 @@ public final class EqualCluster implements AutoCloseable {
     public static boolean isHealthy(JsonNode status, int nodesUp) {
         return status.path("status").asString().equals("healthy")
                 && status.path("moves").isEmpty()
-                && status.path("nodes").valueStream().filter(node -> node.path("state").asString().equals("up")).count() == nodesUp;
+                && status.path("nodes")
+                                .valueStream()
+                                .filter(node -> node.path("state").asString().equals("up"))
+                                .count()
+                        == nodesUp;
     }
 
     @Override

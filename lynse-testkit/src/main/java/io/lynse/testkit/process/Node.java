@@ -107,9 +107,17 @@ public final class Node implements AutoCloseable {
                 cache);
     }
 
-    /** Returns an equal node that is configured by {@code DIRECTORY/NAME.yaml} and listens on the port. */
+    /**
+     * Returns an equal node that is configured by {@code DIRECTORY/NAME.yaml} and listens on the
+     * port.
+     */
     static Node equalNode(String name, int port, Path directory) {
-        return new Node(name, Address.loopback(port), directory, List.of("server", "--config", "./" + name + ".yaml"), FAST_START_ENVIRONMENT);
+        return new Node(
+                name,
+                Address.loopback(port),
+                directory,
+                List.of("server", "--config", "./" + name + ".yaml"),
+                FAST_START_ENVIRONMENT);
     }
 
     /**

@@ -36,7 +36,9 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 
-/** Restarts, kills and adds equal nodes while clients write and search. The tests share one cluster. */
+/**
+ * Restarts, kills and adds equal nodes while clients write and search. The tests share one cluster.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EqualNodesE2E {
@@ -44,8 +46,10 @@ class EqualNodesE2E {
     private static final int GROUPS = 4;
     private static final int ALL_ROWS = 10_000_000;
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
-    private static final Map<String, ?> ROWS = Map.of("database_name", "db", "collection_name", "rows");
-    private static final Map<String, ?> POINTS = Map.of("database_name", "db", "collection_name", "points");
+    private static final Map<String, ?> ROWS =
+            Map.of("database_name", "db", "collection_name", "rows");
+    private static final Map<String, ?> POINTS =
+            Map.of("database_name", "db", "collection_name", "points");
 
     private final Ledger ledger = new Ledger();
     private EqualCluster cluster;
@@ -60,8 +64,15 @@ class EqualNodesE2E {
         cluster = new EqualCluster("equal-nodes", 3, GROUPS, "--max-top-k", "0");
         cluster.start();
         cluster.node(0).api().callWithRetry("/create_database", Map.of("database_name", "db"));
-        cluster.node(1).api().callWithRetry("/required_collection", RequestBodies.merge(ROWS, Map.of("dim", Version.DIMENSION)));
-        cluster.node(2).api().callWithRetry("/required_collection", RequestBodies.merge(POINTS, Map.of("dim", 2)));
+        cluster.node(1)
+                .api()
+                .callWithRetry(
+                        "/required_collection",
+                        RequestBodies.merge(ROWS, Map.of("dim", Version.DIMENSION)));
+        cluster.node(2)
+                .api()
+                .callWithRetry(
+                        "/required_collection", RequestBodies.merge(POINTS, Map.of("dim", 2)));
     }
 
     @AfterAll
@@ -74,7 +85,12 @@ class EqualNodesE2E {
     void everyNodeReadsWhatAnotherNodeWrote() throws IOException {
         for (int writer = 0; writer < 3; writer++) {
             List<Integer> ids = List.of(1_000_000 + writer);
-            cluster.node(writer).api().call("/upsert", RequestBodies.merge(POINTS, Map.of("ids", ids, "vectors", List.of(List.of(0, 0)))));
+            cluster.node(writer)
+                    .api()
+                    .call(
+                            "/upsert",
+                            RequestBodies.merge(
+                                    POINTS, Map.of("ids", ids, "vectors", List.of(List.of(0, 0)))));
             JsonNode shape = cluster.node((writer + 1) % 3).api().call("/collection_shape", POINTS);
             assertThat(shape.at("/shape/0").asInt()).isEqualTo(writer + 1);
         }
@@ -86,12 +102,14 @@ class EqualNodesE2E {
         assumeTrue(Files.isExecutable(Nginx.PROGRAM), "nginx is not installed");
         List<Node> nodes = List.of(cluster.node(0), cluster.node(1), cluster.node(2));
         try (Nginx nginx = Nginx.start(cluster.directory(), nodes)) {
-            withoutFailedRequests(nginx.api(), () -> {
-                for (Node node : nodes) {
-                    node.stop();
-                    awaitHealthy(node.start().awaitReady(), 3);
-                }
-            });
+            withoutFailedRequests(
+                    nginx.api(),
+                    () -> {
+                        for (Node node : nodes) {
+                            node.stop();
+                            awaitHealthy(node.start().awaitReady(), 3);
+                        }
+                    });
         }
     }
 
@@ -99,18 +117,24 @@ class EqualNodesE2E {
     @Order(3)
     void writesAreRejectedWithoutAQuorumAndResumeWhenANodeReturns() throws IOException {
         Api survivor = cluster.node(0).api();
-        Map<String, ?> write = RequestBodies.merge(POINTS, Map.of("ids", List.of(1_000_000), "vectors", List.of(List.of(0, 0))));
+        Map<String, ?> write =
+                RequestBodies.merge(
+                        POINTS,
+                        Map.of("ids", List.of(1_000_000), "vectors", List.of(List.of(0, 0))));
         cluster.node(1).kill();
         cluster.node(2).kill();
         awaitStatus(cluster.node(0), status -> status.path("status").asString().equals("down"));
 
         long begun = System.nanoTime();
         ApiResponse rejected = survivor.post("/upsert", write);
-        System.out.printf("write without a quorum: %d after %d ms%n", rejected.status(), Duration.ofNanos(System.nanoTime() - begun).toMillis());
+        System.out.printf(
+                "write without a quorum: %d after %d ms%n",
+                rejected.status(), Duration.ofNanos(System.nanoTime() - begun).toMillis());
         assertThat(rejected.status()).as(rejected.text()).isEqualTo(503);
 
         cluster.node(1).start().awaitReady();
-        await().atMost(Duration.ofMinutes(3)).until(() -> survivor.post("/upsert", write).status() == 200);
+        await().atMost(Duration.ofMinutes(3))
+                .until(() -> survivor.post("/upsert", write).status() == 200);
         assertNoAcknowledgedWriteIsLost(survivor);
         awaitHealthy(cluster.node(2).start().awaitReady(), 3);
     }
@@ -119,38 +143,56 @@ class EqualNodesE2E {
     @Order(4)
     void replicasRebalanceWhenANodeJoinsAndWhenANodeIsKilled() throws IOException {
         Node observer = cluster.node(0);
-        withoutFailedRequests(observer.api(), () -> {
-            cluster.addNode().start().awaitReady();
-            awaitStatus(observer, status -> isHealthy(status, 4) && isBalanced(status));
-            cluster.node(1).kill();
-            awaitStatus(observer, status -> isHealthy(status, 3) && isBalanced(status));
-        });
+        withoutFailedRequests(
+                observer.api(),
+                () -> {
+                    cluster.addNode().start().awaitReady();
+                    awaitStatus(observer, status -> isHealthy(status, 4) && isBalanced(status));
+                    cluster.node(1).kill();
+                    awaitStatus(observer, status -> isHealthy(status, 3) && isBalanced(status));
+                });
     }
 
-    /** Returns whether the running nodes host all members, and their counts differ by at most one. */
+    /**
+     * Returns whether the running nodes host all members, and their counts differ by at most one.
+     */
     private static boolean isBalanced(JsonNode status) {
-        IntSummaryStatistics members = status.path("nodes").valueStream()
-                .filter(node -> node.path("state").asString().equals("up"))
-                .mapToInt(node -> node.path("primaries").asInt() + node.path("replicas").asInt())
-                .summaryStatistics();
+        IntSummaryStatistics members =
+                status.path("nodes")
+                        .valueStream()
+                        .filter(node -> node.path("state").asString().equals("up"))
+                        .mapToInt(
+                                node ->
+                                        node.path("primaries").asInt()
+                                                + node.path("replicas").asInt())
+                        .summaryStatistics();
         return members.getSum() == 3 * GROUPS && members.getMax() - members.getMin() <= 1;
     }
 
-    /** Runs the steps under load. Some batches of {@link Ingest} are invalid on purpose, and get a 400 or a partial write with nothing unknown. */
+    /**
+     * Runs the steps under load. Some batches of {@link Ingest} are invalid on purpose, and get a
+     * 400 or a partial write with nothing unknown.
+     */
     private void withoutFailedRequests(Api api, Steps steps) throws IOException {
         long before = ledger.acknowledgedRows();
         Ingest ingest = Ingest.start(List.of(api), WRITE_INTERVAL, "db", "rows", ledger, run++, 1);
-        try (ingest; var _ = new Traffic(() -> api, POINTS)) {
+        try (ingest;
+                var _ = new Traffic(() -> api, POINTS)) {
             steps.run();
         }
         assertThat(ledger.acknowledgedRows()).isGreaterThan(before);
-        assertThat(ingest.failures()).filteredOn(failure -> !failure.text().contains("already exists")).isEmpty();
+        assertThat(ingest.failures())
+                .filteredOn(failure -> !failure.text().contains("already exists"))
+                .isEmpty();
         assertNoAcknowledgedWriteIsLost(api);
     }
 
     private void assertNoAcknowledgedWriteIsLost(Api api) throws IOException {
-        JsonNode rows = api.callWithRetry("/head", RequestBodies.merge(ROWS, Map.of("n", ALL_ROWS))).get("head");
-        List<ObservedRow> found = ObservedRow.of(rows, api.callWithRetry("/list_deleted_ids", ROWS).get("ids"));
+        JsonNode rows =
+                api.callWithRetry("/head", RequestBodies.merge(ROWS, Map.of("n", ALL_ROWS)))
+                        .get("head");
+        List<ObservedRow> found =
+                ObservedRow.of(rows, api.callWithRetry("/list_deleted_ids", ROWS).get("ids"));
         assertThat(ledger.problems(found)).isEmpty();
         ledger.resolveInDoubt(found);
     }

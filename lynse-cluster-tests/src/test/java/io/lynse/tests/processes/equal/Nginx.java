@@ -21,7 +21,10 @@ record Nginx(Process process, Api api) implements AutoCloseable {
 
     static Nginx start(Path directory, List<Node> nodes) throws IOException {
         int port = FreePorts.find(1).getFirst();
-        String servers = nodes.stream().map(node -> "server 127.0.0.1:" + node.port() + ";").collect(Collectors.joining(" "));
+        String servers =
+                nodes.stream()
+                        .map(node -> "server 127.0.0.1:" + node.port() + ";")
+                        .collect(Collectors.joining(" "));
         Path config = directory.resolve("nginx.conf").toAbsolutePath();
         Files.writeString(
                 config,
@@ -51,9 +54,18 @@ record Nginx(Process process, Api api) implements AutoCloseable {
                     }
                   }
                 }
-                """.formatted(servers, port));
-        Process process = new ProcessBuilder(PROGRAM.toString(), "-p", config.getParent().toString(), "-c", config.toString())
-                .redirectErrorStream(true).redirectOutput(directory.resolve("nginx.log").toFile()).start();
+                """
+                        .formatted(servers, port));
+        Process process =
+                new ProcessBuilder(
+                                PROGRAM.toString(),
+                                "-p",
+                                config.getParent().toString(),
+                                "-c",
+                                config.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("nginx.log").toFile())
+                        .start();
         var nginx = new Nginx(process, Api.at(port));
         try {
             await().atMost(Duration.ofMinutes(1)).until(() -> LynseProcess.isReady(nginx.api));
