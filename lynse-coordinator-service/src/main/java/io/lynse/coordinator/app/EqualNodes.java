@@ -1,0 +1,75 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.admin.MinActiveMembersService;
+import io.lynse.coordinator.admin.SwitchoverService;
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.failover.Switchover;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.lease.LeaseElector;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.placement.HostRemovalService;
+import io.lynse.coordinator.placement.PlacementLoop;
+import io.lynse.coordinator.shardclient.ShardClients;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Adds host monitoring, placement and their routes to a {@link CoordinatorNode} in a cluster of
+ * equal nodes. The coordinator's id must be the name of its host.
+ */
+@Configuration(proxyBeanMethods = false)
+public class EqualNodes {
+
+    @Bean(initMethod = "start")
+    HostMonitor hostMonitor(
+            MetadataAuthority authority, ShardClients shards, ClusterHealth health) {
+        return new HostMonitor(authority, shards, health);
+    }
+
+    @Bean(initMethod = "start")
+    PlacementLoop placementLoop(
+            HostMonitor monitor,
+            MetadataAuthority authority,
+            LeaseElector lease,
+            LeaderCommands commands,
+            ShardClients shards,
+            Switchover switchover,
+            HealthSettings health,
+            CoordinatorSettings settings) {
+        return new PlacementLoop(
+                monitor,
+                lease,
+                commands,
+                new SwitchoverService(
+                        authority,
+                        lease,
+                        shards,
+                        switchover,
+                        health.interval().multipliedBy(health.failures())),
+                new MinActiveMembersService(
+                        authority, commands, shards, settings.coordinatorUri()));
+    }
+
+    @Bean
+    HostRemovalController hostRemovalController(
+            MetadataAuthority authority, LeaderCommands commands, HostMonitor monitor) {
+        return new HostRemovalController(new HostRemovalService(authority, commands, monitor));
+    }
+
+    @Bean
+    HostStatusController hostStatusController(
+            HostMonitor monitor,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            LeaseElector lease) {
+        return new HostStatusController(monitor, authority, health, lease);
+    }
+
+    @Bean
+    PlacementMetrics placementMetrics(HostMonitor monitor) {
+        return new PlacementMetrics(monitor);
+    }
+}

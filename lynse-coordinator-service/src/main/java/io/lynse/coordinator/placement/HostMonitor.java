@@ -1,0 +1,192 @@
+package io.lynse.coordinator.placement;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.NodeStatus;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.FanOut;
+import io.lynse.coordinator.shardclient.HostStatus;
+import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.NodeId;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Polls every host once a second. Every coordinator runs a monitor, so a new leader already knows
+ * how long a host has been down. Thread-safe.
+ */
+public final class HostMonitor implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(HostMonitor.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * The result of polling one host.
+     *
+     * @param contactNanos the monotonic time of the last response, or of the first poll
+     * @param status the last response, or null if there was none
+     * @param failure why the latest poll failed, or empty if it succeeded
+     */
+    private record HostContact(
+            NodeId nodeId,
+            long contactNanos,
+            HostLiveness liveness,
+            @Nullable HostStatus status,
+            String failure) {
+
+        HostContact failed(String reason) {
+            Duration silence = Duration.ofNanos(System.nanoTime() - contactNanos);
+            return new HostContact(nodeId, contactNanos, liveness.after(silence), status, reason);
+        }
+    }
+
+    private final MetadataAuthority authority;
+    private final ShardClients shards;
+    private final ClusterHealth health;
+    private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
+    private final PeriodicTask task = new PeriodicTask("lynse-hosts", POLL_INTERVAL, this::pollAll);
+
+    public HostMonitor(MetadataAuthority authority, ShardClients shards, ClusterHealth health) {
+        this.authority = authority;
+        this.shards = shards;
+        this.health = health;
+    }
+
+    /**
+     * Starts polling.
+     *
+     * @throws LynseException Conflict if the cluster does not consist of equal nodes
+     */
+    public void start() {
+        Topology _ = PlacementView.topologyOf(authority.image());
+        task.start();
+    }
+
+    /** Returns the latest local image with the latest observations. Never blocks. */
+    public PlacementView view() {
+        return view(authority.image());
+    }
+
+    /** Combines an image with the latest observations. */
+    PlacementView view(ClusterImage image) {
+        Topology topology = PlacementView.topologyOf(image);
+        var liveness = new HashMap<String, HostLiveness>();
+        for (HostImage host : topology.hosts().values()) {
+            contact(host).ifPresent(contact -> liveness.put(host.name(), contact.liveness()));
+        }
+        var responsive = new HashSet<String>();
+        for (ShardGroupImage group : image.groups().values()) {
+            for (MemberImage member : group.members()) {
+                boolean hostResponds =
+                        topology.hostOf(member.uri())
+                                .flatMap(this::contact)
+                                .filter(contact -> contact.failure().isEmpty())
+                                .isPresent();
+                if (hostResponds && isIntact(group, member)) responsive.add(member.uri());
+            }
+        }
+        return new PlacementView(image, liveness, responsive);
+    }
+
+    /** Returns a host's last response, or empty if the host is down or has not responded yet. */
+    public Optional<HostStatus> status(HostImage host) {
+        return contact(host)
+                .filter(contact -> !contact.liveness().isDown())
+                .map(HostContact::status);
+    }
+
+    @Override
+    public void close() {
+        task.stop();
+    }
+
+    /**
+     * An in-sync member that has not caught up since its restart does not count, because it may
+     * have been restored from an old disk.
+     */
+    private boolean isIntact(ShardGroupImage group, MemberImage member) {
+        boolean inSync = group.activeMembers().contains(member);
+        return health.node(member.uri())
+                .filter(NodeStatus::isHealthy)
+                .map(NodeStatus::report)
+                .filter(report -> report.integrity() == DataIntegrity.INTACT)
+                .filter(report -> !(inSync && report.unverified()))
+                .isPresent();
+    }
+
+    private Optional<HostContact> contact(HostImage host) {
+        return Optional.ofNullable(contacts.get(host.name()))
+                .filter(contact -> contact.nodeId().equals(host.nodeId()));
+    }
+
+    private void pollAll() {
+        ClusterImage image = authority.image();
+        Map<String, HostImage> hosts = PlacementView.topologyOf(image).hosts();
+        contacts.keySet().retainAll(hosts.keySet());
+        FanOut.callAll(hosts.values(), host -> update(host, image.clusterId()));
+    }
+
+    private HostContact update(HostImage host, String clusterId) {
+        var first =
+                new HostContact(host.nodeId(), System.nanoTime(), HostLiveness.JOINING, null, "");
+        HostContact before = contact(host).orElse(first);
+        HostContact after = poll(host, clusterId, before);
+        contacts.put(host.name(), after);
+        if (after.liveness() != before.liveness()) logChange(host, after);
+        return after;
+    }
+
+    private HostContact poll(HostImage host, String clusterId, HostContact before) {
+        HostStatus status;
+        try {
+            status = shards.host(host.uri()).describe(null, null, Deadline.after(POLL_TIMEOUT));
+        } catch (LynseException failure) {
+            return before.failed(failure.error().message());
+        }
+        if (!status.nodeId().equals(host.nodeId())) {
+            return before.failed("a node with another data directory responds at this address");
+        }
+        return new HostContact(
+                host.nodeId(), System.nanoTime(), livenessOf(status, clusterId), status, "");
+    }
+
+    private static HostLiveness livenessOf(HostStatus status, String clusterId) {
+        if (status.stopping()) return HostLiveness.STOPPING;
+        return clusterId.equals(status.clusterId()) ? HostLiveness.UP : HostLiveness.JOINING;
+    }
+
+    private static void logChange(HostImage host, HostContact contact) {
+        var event =
+                contact.liveness().isDown()
+                        ? log.atWarn().addKeyValue("reason", contact.failure())
+                        : log.atInfo();
+        event.addKeyValue("node", host.name())
+                .addKeyValue("address", host.uri())
+                .log(
+                        switch (contact.liveness()) {
+                            case JOINING -> "node is joining";
+                            case UP -> "node is up";
+                            case STOPPING -> "node is shutting down";
+                            case DOWN -> "node is down";
+                            case OUT -> "node is still down; its replicas can be reassigned";
+                        });
+    }
+}

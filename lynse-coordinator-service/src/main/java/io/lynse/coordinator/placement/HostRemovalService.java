@@ -1,0 +1,90 @@
+package io.lynse.coordinator.placement;
+
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.HostImage;
+import io.lynse.model.Deadline;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Implements the operator commands {@code drain} and {@code forget}. */
+public final class HostRemovalService {
+
+    private final MetadataAuthority authority;
+    private final LeaderCommands commands;
+    private final HostMonitor monitor;
+
+    public HostRemovalService(
+            MetadataAuthority authority, LeaderCommands commands, HostMonitor monitor) {
+        this.authority = authority;
+        this.commands = commands;
+        this.monitor = monitor;
+    }
+
+    /**
+     * Starts or cancels a drain. The members move in the background. Synchronized, so that two
+     * concurrent drains do not each count on the other host.
+     *
+     * @return the number of members that the host still has
+     * @throws LynseException InvalidArgument if no host has the name; Conflict if too few hosts
+     *     would remain
+     */
+    public synchronized int drain(String name, boolean draining, Deadline deadline) {
+        PlacementView view = monitor.view(authority.confirmedImage(deadline));
+        HostImage host = requireHost(view, name);
+        if (draining) throwIfPresent(HostRemovalPolicy.checkDrain(view, host));
+        ClusterImage after =
+                commands.propose(new Command.DrainHost(name, draining), deadline).image();
+        return monitor.view(after).membersOn(host).size();
+    }
+
+    /**
+     * Removes a host that is down, and its members. After a failure, a retry removes the rest.
+     *
+     * @return the number of members that were removed
+     * @throws LynseException InvalidArgument if no host has the name; Conflict if the host is not
+     *     down, or a group needs one of its members
+     */
+    public synchronized int forget(String name, Deadline deadline) {
+        ClusterImage image = authority.confirmedImage(deadline);
+        for (int removed = 0; ; removed++) {
+            // Check before each removal, because the host may return or another host may fail.
+            PlacementView view = monitor.view(image);
+            HostImage host = requireHost(view, name);
+            throwIfPresent(HostRemovalPolicy.checkForget(view, host));
+            List<PlacedMember> members = view.membersOn(host);
+            if (members.isEmpty()) {
+                commands.propose(new Command.ForgetHost(name), deadline);
+                return removed;
+            }
+            PlacedMember member = members.getFirst();
+            var retire =
+                    new Command.RetireReplica(
+                            member.group(), member.uri(), image.group(member.group()).version());
+            image = commands.propose(retire, deadline).image();
+        }
+    }
+
+    private static HostImage requireHost(PlacementView view, String name) {
+        HostImage host = view.topology().hosts().get(name);
+        if (host == null) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "node",
+                            "node: the cluster has no node '"
+                                    + name
+                                    + "'; its nodes are "
+                                    + String.join(", ", view.topology().hosts().keySet())));
+        }
+        return host;
+    }
+
+    private static void throwIfPresent(Optional<LynseError> rejection) {
+        if (rejection.isPresent()) throw new LynseException(rejection.get());
+    }
+}

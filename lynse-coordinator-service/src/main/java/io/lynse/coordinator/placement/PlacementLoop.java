@@ -1,0 +1,114 @@
+package io.lynse.coordinator.placement;
+
+import io.lynse.coordinator.admin.MinActiveMembersService;
+import io.lynse.coordinator.admin.SwitchoverService;
+import io.lynse.coordinator.lease.LeaderCommands;
+import io.lynse.coordinator.lease.Leadership;
+import io.lynse.coordinator.placement.PlacementAction.MovePrimary;
+import io.lynse.coordinator.placement.PlacementAction.Place;
+import io.lynse.coordinator.placement.PlacementAction.RaiseMinActiveMembers;
+import io.lynse.coordinator.placement.PlacementAction.Retire;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.Command;
+import io.lynse.model.Deadline;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Executes the actions of {@link PlacementPolicy} while this coordinator holds the lease. */
+public final class PlacementLoop implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(PlacementLoop.class);
+
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration ACTION_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A failed switchover can block a group's writes, so it must not be repeated at once. */
+    private static final Duration RETRY_BACKOFF = Duration.ofSeconds(10);
+
+    private final HostMonitor monitor;
+    private final Leadership leadership;
+    private final LeaderCommands commands;
+    private final SwitchoverService switchovers;
+    private final MinActiveMembersService minimum;
+    private final PeriodicTask task = new PeriodicTask("lynse-placement", INTERVAL, this::runOnce);
+
+    /** The end of the backoff of each failed action. Only the loop's thread accesses it. */
+    private final Map<PlacementAction, Deadline> backoffs = new HashMap<>();
+
+    public PlacementLoop(
+            HostMonitor monitor,
+            Leadership leadership,
+            LeaderCommands commands,
+            SwitchoverService switchovers,
+            MinActiveMembersService minimum) {
+        this.monitor = monitor;
+        this.leadership = leadership;
+        this.commands = commands;
+        this.switchovers = switchovers;
+        this.minimum = minimum;
+    }
+
+    public void start() {
+        task.start();
+    }
+
+    @Override
+    public void close() {
+        task.stop();
+    }
+
+    private void runOnce() {
+        backoffs.values().removeIf(Deadline::passed);
+        if (!isLeader()) return;
+        // A slow action makes the observations behind the remaining actions stale.
+        Deadline freshUntil = Deadline.after(INTERVAL);
+        for (PlacementAction action : PlacementPolicy.decide(monitor.view())) {
+            if (backoffs.containsKey(action)) continue;
+            try {
+                execute(action, Deadline.after(ACTION_TIMEOUT));
+            } catch (LynseException failure) {
+                if (!isLeader()) return;
+                backoffs.put(action, Deadline.after(RETRY_BACKOFF));
+                log.atWarn()
+                        .addKeyValue("action", action)
+                        .addKeyValue("reason", failure.error().message())
+                        .log("placement action failed; it is retried if still needed");
+            }
+            if (freshUntil.passed() || !isLeader()) return;
+        }
+    }
+
+    private boolean isLeader() {
+        return !task.isStopped() && leadership.heldLease().isPresent();
+    }
+
+    private void execute(PlacementAction action, Deadline deadline) {
+        LoggingEventBuilder event = log.atInfo();
+        switch (action) {
+            case Place(var group, String host, long version) -> {
+                commands.propose(new Command.PlaceReplica(group, host, version), deadline);
+                event.addKeyValue("group", group).addKeyValue("node", host).log("replica placed");
+            }
+            case Retire(var group, String uri, long version) -> {
+                commands.propose(new Command.RetireReplica(group, uri, version), deadline);
+                event.addKeyValue("group", group).addKeyValue("member", uri).log("replica retired");
+            }
+            case MovePrimary(var group, String uri) -> {
+                switchovers.run(group, NodeAddress.parse(uri), deadline);
+                event.addKeyValue("group", group).addKeyValue("member", uri).log("primary moved");
+            }
+            case RaiseMinActiveMembers(int members) -> {
+                minimum.change(members, deadline);
+                event.addKeyValue("min_active_members", members)
+                        .log("min_active_members raised because the cluster has grown");
+            }
+        }
+    }
+}

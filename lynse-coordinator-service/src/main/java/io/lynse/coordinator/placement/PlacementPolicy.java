@@ -1,0 +1,229 @@
+package io.lynse.coordinator.placement;
+
+import io.lynse.coordinator.placement.PlacementAction.Place;
+import io.lynse.coordinator.placement.PlacementAction.RaiseMinActiveMembers;
+import io.lynse.coordinator.placement.PlacementAction.Retire;
+import io.lynse.coordinator.placement.ProjectedPlacement.Gain;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.HostedUri;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides the next placement actions. The decision is a pure function with no stored plan, so a new
+ * leader continues the moves of the previous one.
+ *
+ * <p>In order of priority, the policy moves primaries off hosts that are leaving, restores the
+ * replica count, removes surplus members, balances members, and balances primaries. A move adds a
+ * member, waits until it is in sync, and then removes another. An in-sync member is removed only if
+ * the replication factor is met by other members that are in sync and respond.
+ *
+ * <p>A balancing move starts only if it spreads a group over more zones, or narrows a difference of
+ * at least two members between hosts. A balanced cluster therefore causes no action. A group
+ * without a responsive primary is left to failover.
+ */
+public final class PlacementPolicy {
+
+    /** The maximum number of members that a host fills at the same time. */
+    public static final int FILLS_PER_HOST_MAX = 2;
+
+    private static final int REPLICATED_MIN_ACTIVE_MEMBERS = 2;
+
+    private record Move(ShardGroupImage group, HostImage target, Gain gain) {}
+
+    private final PlacementView view;
+    private final int replicationFactor;
+    private final ProjectedPlacement projected;
+    private final PrimaryBalance primaries;
+    private final Map<String, Integer> fills = new HashMap<>();
+    private final List<PlacementAction> actions = new ArrayList<>();
+
+    /** The groups that can still get an action in this evaluation. */
+    private final List<ShardGroupImage> undecided = new ArrayList<>();
+
+    private PlacementPolicy(PlacementView view) {
+        this.view = view;
+        this.replicationFactor = view.topology().replicationFactor();
+        this.projected = new ProjectedPlacement(view);
+        this.primaries = new PrimaryBalance(view, projected);
+        view.fills().forEach(member -> fills.merge(member.host().name(), 1, Integer::sum));
+        view.image().groups().values().stream()
+                .filter(view::hasResponsivePrimary)
+                .forEach(undecided::add);
+    }
+
+    /**
+     * Returns the actions to execute, in order, with at most one for each group. Each action is
+     * safe even if the others fail.
+     */
+    public static List<PlacementAction> decide(PlacementView view) {
+        return new PlacementPolicy(view).evaluate();
+    }
+
+    private List<PlacementAction> evaluate() {
+        for (ShardGroupImage group : List.copyOf(undecided)) {
+            evacuatePrimary(group).ifPresent(action -> add(group, action));
+        }
+        restoreReplicaCounts();
+        for (ShardGroupImage group : List.copyOf(undecided)) {
+            removeSurplus(group).ifPresent(action -> add(group, action));
+        }
+        if (undecided.stream().noneMatch(this::awaitsReplacement)) balanceMembers();
+        if (actions.isEmpty() && fills.isEmpty()) primaries.nextMove().ifPresent(actions::add);
+        if (shouldRaiseMinActiveMembers()) {
+            actions.add(new RaiseMinActiveMembers(REPLICATED_MIN_ACTIVE_MEMBERS));
+        }
+        return List.copyOf(actions);
+    }
+
+    private Optional<PlacementAction> evacuatePrimary(ShardGroupImage group) {
+        PlacedMember primary = view.members(group).getFirst();
+        boolean leaving =
+                !view.isEligible(primary.host())
+                        || view.livenessOf(primary.host()) == HostLiveness.STOPPING;
+        return leaving ? primaries.evacuate(primary) : Optional.empty();
+    }
+
+    /** Adds a member to each incomplete group, starting with the groups that have the fewest. */
+    private void restoreReplicaCounts() {
+        List<ShardGroupImage> incomplete =
+                undecided.stream()
+                        .filter(this::awaitsReplacement)
+                        .sorted(Comparator.comparingInt(this::retainedCount))
+                        .toList();
+        for (ShardGroupImage group : incomplete) {
+            List<HostImage> targets = targets(group);
+            List<HostImage> inNewZone =
+                    targets.stream()
+                            .filter(host -> !projected.sharesZone(group.id(), host))
+                            .toList();
+            (inNewZone.isEmpty() ? targets : inNewZone)
+                    .stream()
+                            .filter(this::canStartFill)
+                            .min(Comparator.comparingInt(projected::load))
+                            .ifPresent(host -> place(group, host));
+        }
+    }
+
+    private Optional<PlacementAction> removeSurplus(ShardGroupImage group) {
+        List<PlacedMember> retained = projected.retained(group.id());
+        return view.members(group).stream()
+                .filter(member -> !retained.contains(member))
+                .filter(
+                        member ->
+                                view.reliableWithout(member) >= requiredMembers()
+                                        || isUnneededFill(member, retained))
+                .min(Comparator.comparing(PlacedMember::primary))
+                .flatMap(
+                        member ->
+                                member.primary()
+                                        ? primaries.evacuate(member)
+                                        : Optional.of(
+                                                new Retire(
+                                                        group.id(),
+                                                        member.uri(),
+                                                        group.version())));
+    }
+
+    /** An operator can set {@code min_active_members} above the replication factor. */
+    private int requiredMembers() {
+        return Math.max(replicationFactor, view.image().durability().minActiveMembers());
+    }
+
+    /** Returns whether a member is an unfinished replacement for a member that has returned. */
+    private boolean isUnneededFill(PlacedMember member, List<PlacedMember> retained) {
+        return !member.inSync()
+                && retained.size() == replicationFactor
+                && retained.stream()
+                        .allMatch(other -> other.responsive() && other.serial() < member.serial());
+    }
+
+    private void balanceMembers() {
+        for (Optional<Move> move = bestMove(); move.isPresent(); move = bestMove()) {
+            place(move.get().group(), move.get().target());
+        }
+    }
+
+    private Optional<Move> bestMove() {
+        var moves = new ArrayList<Move>();
+        for (ShardGroupImage group : undecided) {
+            if (!isSettled(group)) continue;
+            for (HostImage target : targets(group)) {
+                Gain gain = projected.gainOfMove(group.id(), target);
+                if (canStartFill(target) && gain.compareTo(Gain.NONE) > 0) {
+                    moves.add(new Move(group, target, gain));
+                }
+            }
+        }
+        return moves.stream().max(Comparator.comparing(Move::gain));
+    }
+
+    /**
+     * Returns whether a cluster that was formed with one data host can now replicate every write.
+     * In a cluster that was formed larger, a minimum of 1 is an operator's choice and is kept.
+     */
+    private boolean shouldRaiseMinActiveMembers() {
+        return view.image().durability().minActiveMembers() < REPLICATED_MIN_ACTIVE_MEMBERS
+                && seedsWithData() < REPLICATED_MIN_ACTIVE_MEMBERS
+                && view.image().groups().values().stream()
+                        .allMatch(group -> reliableCount(group) >= REPLICATED_MIN_ACTIVE_MEMBERS);
+    }
+
+    private long seedsWithData() {
+        List<String> seeds = view.topology().seeds();
+        long withoutData =
+                view.hosts().stream()
+                        .filter(host -> !host.roles().contains(HostRole.INGEST))
+                        .flatMap(host -> HostedUri.parse(host.uri()).stream())
+                        .filter(uri -> seeds.contains(uri.address()))
+                        .count();
+        return seeds.size() - withoutData;
+    }
+
+    private long reliableCount(ShardGroupImage group) {
+        return projected.retained(group.id()).stream().filter(view::isReliable).count();
+    }
+
+    private int retainedCount(ShardGroupImage group) {
+        return projected.retained(group.id()).size();
+    }
+
+    private boolean awaitsReplacement(ShardGroupImage group) {
+        return retainedCount(group) < replicationFactor && !targets(group).isEmpty();
+    }
+
+    private boolean isSettled(ShardGroupImage group) {
+        return view.members(group).size() == replicationFactor
+                && reliableCount(group) == replicationFactor;
+    }
+
+    /** Returns the available hosts that have no member of the group. */
+    private List<HostImage> targets(ShardGroupImage group) {
+        List<HostImage> occupied = view.members(group).stream().map(PlacedMember::host).toList();
+        return view.hosts().stream()
+                .filter(host -> view.isAvailable(host) && !occupied.contains(host))
+                .toList();
+    }
+
+    private boolean canStartFill(HostImage host) {
+        return fills.getOrDefault(host.name(), 0) < FILLS_PER_HOST_MAX;
+    }
+
+    private void place(ShardGroupImage group, HostImage host) {
+        projected.place(group.id(), host);
+        fills.merge(host.name(), 1, Integer::sum);
+        add(group, new Place(group.id(), host.name(), group.version()));
+    }
+
+    private void add(ShardGroupImage group, PlacementAction action) {
+        undecided.remove(group);
+        actions.add(action);
+    }
+}
