@@ -1,6 +1,7 @@
 package io.lynse.node.app;
 
 import io.lynse.coordinator.app.CoordinatorNode;
+import io.lynse.coordinator.app.EqualNodes;
 import io.lynse.coordinator.app.StartupInterrupter;
 import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.formation.HostBootstrap;
@@ -41,7 +42,7 @@ import java.time.Duration;
  * closes last.
  */
 @Configuration(proxyBeanMethods = false)
-@Import(CoordinatorNode.class)
+@Import({CoordinatorNode.class, EqualNodes.class})
 class ClusterNode {
 
     /** Nodes start in any order, so only SIGTERM ends the wait for the seeds. */
