@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.coordinator.placement;
+
+import org.jspecify.annotations.NullMarked;
