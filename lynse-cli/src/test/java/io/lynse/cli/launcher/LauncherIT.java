@@ -34,6 +34,7 @@ class LauncherIT {
 
     static final String SHARD = "lynse-shard-service";
     static final String COORDINATOR = "lynse-coordinator-service";
+    static final String NODE = "lynse-node";
     static final String CLI = "lynse-cli";
     static final String BENCH = "lynse-bench";
     static final List<String> TOOLS =
@@ -66,7 +67,7 @@ class LauncherIT {
                         .replaceAll("/(usr|opt|Library|proc|sys)/", directory + "/none/");
         script(home.resolve("bin/lynse"), text.substring(text.indexOf('\n') + 1));
         Files.writeString(home.resolve("pom.xml"), "<project/>");
-        for (String module : List.of(SHARD, COORDINATOR, CLI, BENCH)) {
+        for (String module : List.of(SHARD, COORDINATOR, NODE, CLI, BENCH)) {
             Files.createDirectories(home.resolve(module + "/src/main/java"));
             Files.writeString(home.resolve(module + "/src/main/java/A.java"), "class A {}");
             Files.createDirectories(jar(module).getParent());
@@ -492,6 +493,23 @@ class LauncherIT {
         RunResult failed = run(home.resolve("bin/lynse"), Map.of(), List.of("demo"));
         assertThat(failed.code).isEqualTo(1);
         assertThat(failed.err).contains("compile error", "the build failed");
+    }
+
+    @Test
+    void serverStartsTheNodeJarWithTheVectorModule() throws Exception {
+        RunResult result =
+                run(home.resolve("bin/lynse"), Map.of(), List.of("server", "--config", "a.yaml"));
+        assertThat(result.out)
+                .contains("jdk.incubator.vector")
+                .containsSequence("-jar", jar(NODE).toString(), "--config", "a.yaml");
+    }
+
+    @Test
+    void lynxdbSetsTheDefaultPortWhenCalledThroughALink() throws Exception {
+        script(home.resolve("bin/lynxdb"), Files.readString(Path.of("../bin/lynxdb")));
+        script(jdk.resolve("bin/java"), "echo \"$LYNSE_DEFAULT_PORT\"");
+        Path link = Files.createSymbolicLink(path.resolve("lynxdb"), home.resolve("bin/lynxdb"));
+        assertThat(run(link, Map.of(), List.of("status")).out).containsExactly("3100");
     }
 
     /** Returns the JVM's arguments. */
