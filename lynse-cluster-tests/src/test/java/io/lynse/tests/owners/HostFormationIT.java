@@ -91,6 +91,31 @@ class HostFormationIT {
         }
     }
 
+    @Test
+    void aWipedSeedThatAClusterPollsDoesNotForm() {
+        Node seed = listen("a", 0, List.of(address(0)), ALL_ROLES);
+        seed.clients.host("grpc://" + address(0)).poll("old-cluster", Deadline.after(TIMEOUT));
+
+        assertThatThrownBy(
+                        () ->
+                                HostBootstrap.resolve(
+                                        seed.local, seed.clients, Deadline.after(Duration.ZERO)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("old-cluster", "cluster.seeds");
+    }
+
+    @Test
+    void theHostServiceRunsOnItsOwnPlatformThreads() {
+        Node seed = listen("a", 0, List.of(address(0)), ALL_ROLES);
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+
+        seed.clients.host("grpc://" + address(0)).describe(null, null, Deadline.after(TIMEOUT));
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> !before.contains(thread))
+                .anyMatch(thread -> thread.getName().startsWith("host-service-"));
+    }
+
     private String address(int index) {
         return "127.0.0.1:" + ports.get(index);
     }

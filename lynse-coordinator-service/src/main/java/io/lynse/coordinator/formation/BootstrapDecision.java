@@ -18,6 +18,9 @@ sealed interface BootstrapDecision {
      */
     record Start(HostLayout layout, List<NodeAddress> owners) implements BootstrapDecision {}
 
+    /** The host dials the seeds again later, because an existing cluster may still poll a seed. */
+    record Observe() implements BootstrapDecision {}
+
     /** The host asks the seeds to dial HOST:PORT, to verify that the address reaches this host. */
     record VerifyAddress(String address) implements BootstrapDecision {}
 

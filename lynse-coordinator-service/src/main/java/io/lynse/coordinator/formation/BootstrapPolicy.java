@@ -2,6 +2,7 @@ package io.lynse.coordinator.formation;
 
 import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.formation.BootstrapDecision.KeepWaiting;
+import io.lynse.coordinator.formation.BootstrapDecision.Observe;
 import io.lynse.coordinator.formation.BootstrapDecision.Refuse;
 import io.lynse.coordinator.formation.BootstrapDecision.Start;
 import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
@@ -11,6 +12,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.cluster.HostRole;
+import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.NodeId;
 
 import org.jspecify.annotations.Nullable;
@@ -23,15 +25,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Decides whether a starting host restarts from its cache, joins a cluster, forms one or waits.
  *
  * <p>A second cluster must never form. A host therefore forms a cluster only if it is a seed, every
- * seed has responded with the same settings, and no seed belongs to a cluster. The first voters
- * depend only on the sorted seed list and the seeds' roles. Seeds that form concurrently thus
- * create the same Raft group, which accepts only one first image.
+ * seed has responded with the same settings, and no seed belongs to a cluster or is polled by one.
+ * The first voters depend only on the sorted seed list and the seeds' roles. Seeds that form
+ * concurrently thus create the same Raft group, which accepts only one first image.
  */
 final class BootstrapPolicy {
 
@@ -85,7 +88,9 @@ final class BootstrapPolicy {
                         .findFirst();
         if (ownSeed.isEmpty()) return joinAsNonSeed(local, target, survey);
         if (target == null) return form(local, ownSeed.get(), survey);
-        if (clusterId == null) {
+        // A wiped seed that its cluster still polls may list additional seeds to find that cluster.
+        if (clusterId == null
+                && !pollingClusters(survey, local.nodeId()::equals).contains(target)) {
             // One matching seed is enough, because settings change one node at a time.
             List<Optional<String>> differences =
                     survey.reports().entrySet().stream()
@@ -96,7 +101,9 @@ final class BootstrapPolicy {
                                                     local, seed.getKey(), seed.getValue()))
                             .toList();
             if (differences.stream().allMatch(Optional::isPresent)) {
-                return new Refuse(differences.getFirst().orElseThrow());
+                return survey.observed()
+                        ? new Refuse(differences.getFirst().orElseThrow())
+                        : new Observe();
             }
         }
         return join(local, ownSeed.get(), target, survey);
@@ -125,6 +132,8 @@ final class BootstrapPolicy {
                             + (local.secure() ? "on" : "off")
                             + ". TLS is fixed when a cluster forms: restore the TLS settings.");
         }
+        Optional<String> newUri = changedUri(local, registered, survey);
+        if (newUri.isPresent()) return new Refuse(changedAddress(registered, newUri.get()));
         Map<String, List<String>> clusters = otherSeedsByCluster(local, survey);
         List<String> hostUris = topology.hosts().values().stream().map(HostImage::uri).toList();
         List<String> seedUris = local.seeds().stream().map(local::uriOf).toList();
@@ -147,11 +156,66 @@ final class BootstrapPolicy {
                 likelyVoters(seeds, nodes));
     }
 
+    /** Returns the URI that the settings give the host, if it differs from the registered URI. */
+    private static Optional<String> changedUri(
+            LocalHost local, HostImage registered, SeedSurvey survey) {
+        String address = HostedUri.parse(registered.uri()).orElseThrow().address();
+        HostStatus report = survey.reports().get(address);
+        // A seed's address may be a forwarded port.
+        if (report != null && report.nodeId().equals(local.nodeId())) return Optional.empty();
+        String advertise = local.advertise();
+        if (address.equals(advertise)) return Optional.empty();
+        if (advertise != null && !local.seeds().contains(address)) {
+            return Optional.of(local.uriOf(advertise));
+        }
+        String listening = address.substring(0, address.lastIndexOf(':') + 1) + local.grpcPort();
+        return listening.equals(address) ? Optional.empty() : Optional.of(local.uriOf(listening));
+    }
+
+    static boolean samePort(String oneUri, String otherUri) {
+        return HostedUri.parse(oneUri).orElseThrow().port()
+                == HostedUri.parse(otherUri).orElseThrow().port();
+    }
+
+    /** Returns the message for a registered host that starts at another address. */
+    static String changedAddress(HostImage registered, String uri) {
+        return "Node '"
+                + registered.name()
+                + "' is registered as "
+                + registered.uri()
+                + ", but its settings give it the address "
+                + uri
+                + ". Restore the address with cluster.grpc_port and cluster.advertise, or join"
+                + " under a new cluster.node_id with a new data_dir.";
+    }
+
+    /** Returns the ids of the clusters that recently polled the selected seeds. */
+    private static List<String> pollingClusters(SeedSurvey survey, Predicate<NodeId> selected) {
+        return survey.reports().values().stream()
+                .filter(report -> selected.test(report.nodeId()))
+                .map(HostStatus::pollingClusterId)
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
+    }
+
     private static BootstrapDecision form(LocalHost local, HostImage self, SeedSurvey survey) {
         for (var seed : survey.reports().entrySet()) {
             Optional<String> difference =
                     SeedConflicts.differentSetting(local, seed.getKey(), seed.getValue());
             if (difference.isPresent()) return new Refuse(difference.get());
+        }
+        List<String> polling = pollingClusters(survey, _ -> true);
+        if (!polling.isEmpty()) {
+            // The host waits, because another seed may have formed this cluster a moment ago.
+            return new KeepWaiting(
+                    List.of(
+                            "the running cluster "
+                                    + String.join(", ", polling)
+                                    + " lists a seed's address, but no seed has that cluster's"
+                                    + " data; add a running meta node of that cluster to"
+                                    + " cluster.seeds"),
+                    null);
         }
         if (!survey.failures().isEmpty()) return new KeepWaiting(unreachableSeeds(survey), null);
 
@@ -184,6 +248,7 @@ final class BootstrapPolicy {
                                     + " cluster.roles"),
                     null);
         }
+        if (!survey.observed()) return new Observe();
         return new Start(
                 new HostLayout.NewCluster(
                         self, local.groups(), local.replicationFactor(), local.seeds(), hosts),
@@ -332,8 +397,8 @@ final class BootstrapPolicy {
                         + clusterId
                         + ", but "
                         + evidence
-                        + ". Correct data_dir or cluster.seeds. To join as a new node, use an empty"
-                        + " data_dir.");
+                        + ". Check cluster.seeds. Use a different data_dir only if this node is"
+                        + " meant to join the other cluster.");
     }
 
     private static boolean storesData(HostImage host) {

@@ -47,6 +47,9 @@ public final class HostBootstrap {
      */
     private static final Duration EXIT_DELAY = Duration.ofSeconds(2);
 
+    /** How long a new seed waits for the polls of an existing cluster, which come every second. */
+    private static final Duration OBSERVATION_TIME = Duration.ofSeconds(3);
+
     private static final int LOGGED_REASONS_MAX = 100;
 
     private HostBootstrap() {}
@@ -97,8 +100,10 @@ public final class HostBootstrap {
         var logged = new HashSet<String>();
         String dialBack = null;
         HostImage applicant = null;
+        Duration waited = Duration.ZERO;
         while (true) {
-            SeedSurvey survey = survey(local, dialer, applicant, dialBack);
+            boolean observed = waited.compareTo(OBSERVATION_TIME) >= 0;
+            SeedSurvey survey = survey(local, dialer, applicant, dialBack, observed);
             switch (BootstrapPolicy.decide(local, cached, survey)) {
                 case BootstrapDecision.Start(HostLayout layout, var owners) -> {
                     log.atInfo()
@@ -109,6 +114,10 @@ public final class HostBootstrap {
                                             ? "all seeds responded; forming the cluster"
                                             : "joining the cluster");
                     return new Result(layout.self(), ClusterConfig.of(layout), owners);
+                }
+                case BootstrapDecision.Observe() -> {
+                    sleeper.accept(RETRY_INTERVAL);
+                    waited = waited.plus(RETRY_INTERVAL);
                 }
                 case BootstrapDecision.VerifyAddress(String address) -> {
                     if (dialBack != null) {
@@ -137,6 +146,7 @@ public final class HostBootstrap {
                     logOnce(reasons, logged);
                     applicant = offered;
                     sleeper.accept(RETRY_INTERVAL);
+                    waited = waited.plus(RETRY_INTERVAL);
                 }
                 case BootstrapDecision.Refuse(String reason) -> {
                     if (cached == null) sleeper.accept(EXIT_DELAY);
@@ -157,6 +167,14 @@ public final class HostBootstrap {
         while (true) {
             Topology topology = authority.image().topology();
             HostImage known = topology == null ? null : topology.hosts().get(self.name());
+            // Without a metadata cache, the registered address is first known here. A different
+            // host
+            // name may be an alias, but a different port is not.
+            if (known != null
+                    && known.nodeId().equals(self.nodeId())
+                    && !BootstrapPolicy.samePort(known.uri(), self.uri())) {
+                throw new ConfigException(BootstrapPolicy.changedAddress(known, self.uri()));
+            }
             HostImage entry =
                     known != null && known.nodeId().equals(self.nodeId())
                             ? new HostImage(
@@ -218,7 +236,8 @@ public final class HostBootstrap {
             LocalHost local,
             SeedDialer dialer,
             @Nullable HostImage applicant,
-            @Nullable String dialBack) {
+            @Nullable String dialBack,
+            boolean observed) {
         var reports = new ConcurrentHashMap<String, HostStatus>();
         var failures = new ConcurrentHashMap<String, String>();
         FanOut.callAll(
@@ -231,7 +250,7 @@ public final class HostBootstrap {
                     }
                     return seed;
                 });
-        return new SeedSurvey(reports, failures, dialBack);
+        return new SeedSurvey(reports, failures, dialBack, observed);
     }
 
     private static void logOnce(List<String> reasons, Set<String> logged) {

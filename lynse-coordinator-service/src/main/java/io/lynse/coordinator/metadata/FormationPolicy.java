@@ -204,8 +204,10 @@ final class FormationPolicy {
         return new FormationDecision.Fail(
                 "no known node stores the metadata of cluster "
                         + clusterId
-                        + ". Add a current meta node to cluster.seeds; or restore the data_dir of a"
-                        + " meta node; or form a new cluster with an empty data_dir on every node");
+                        + ". Add a current meta node to cluster.seeds; or start the meta nodes with"
+                        + " their original data_dir (not a backup: older metadata makes nodes"
+                        + " delete newer replicas); or form a new cluster with an empty data_dir on"
+                        + " every node");
     }
 
     private static FormationDecision decideForKnownCluster(
@@ -223,7 +225,8 @@ final class FormationPolicy {
                             + ", but the configured nodes store the metadata of other clusters: "
                             + describe(clusters)
                             + (areHosts(states.keySet())
-                                    ? "; correct cluster.seeds, or use an empty data_dir"
+                                    ? "; check cluster.seeds. Use a different data_dir only if this"
+                                            + " node is meant"
                                     : "; correct --cluster-config, or use a different"
                                             + " --cluster-state file")
                             + " to join another cluster");

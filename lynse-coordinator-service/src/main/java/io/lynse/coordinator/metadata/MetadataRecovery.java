@@ -94,8 +94,9 @@ public final class MetadataRecovery {
                     "cannot recover the metadata of cluster "
                             + cached.clusterId()
                             + ": recovery from a cache is not supported for a cluster of equal"
-                            + " nodes. Restore the data directories of a quorum of the metadata"
-                            + " owners");
+                            + " nodes. Start a quorum of the metadata owners with their original"
+                            + " data directories, not a backup: older metadata makes nodes delete"
+                            + " newer replicas");
         }
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, query(cached));
         if (!plan.problems().isEmpty()) {

@@ -157,7 +157,7 @@ public final class HostMonitor implements AutoCloseable {
     private HostContact poll(HostImage host, String clusterId, HostContact before) {
         HostStatus status;
         try {
-            status = shards.host(host.uri()).describe(null, null, Deadline.after(POLL_TIMEOUT));
+            status = shards.host(host.uri()).poll(clusterId, Deadline.after(POLL_TIMEOUT));
         } catch (LynseException failure) {
             return before.failed(failure.error().message());
         }

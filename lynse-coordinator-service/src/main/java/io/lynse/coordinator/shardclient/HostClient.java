@@ -42,6 +42,19 @@ public final class HostClient {
         var request = DescribeHostRequest.newBuilder();
         if (applicant != null) request.setApplicant(HostWire.host(applicant));
         if (dialBack != null) request.setDialBack(dialBack);
+        return call(request.build(), deadline);
+    }
+
+    /**
+     * Returns the status of a registered host, like {@link #describe}. The host remembers the
+     * cluster id briefly, so that a wiped seed does not form a second cluster.
+     */
+    public HostStatus poll(String clusterId, Deadline deadline) {
+        return call(
+                DescribeHostRequest.newBuilder().setPollingClusterId(clusterId).build(), deadline);
+    }
+
+    private HostStatus call(DescribeHostRequest request, Deadline deadline) {
         // Reconnect to a restarted host immediately, instead of waiting for gRPC's backoff.
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
@@ -50,7 +63,7 @@ public final class HostClient {
             return status(
                     HostGrpc.newBlockingV2Stub(channel)
                             .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS)
-                            .describe(request.build()));
+                            .describe(request));
         } catch (StatusException | StatusRuntimeException failed) {
             throw CallErrors.of(address, CallErrors.Kind.READ, failed);
         } catch (IllegalArgumentException malformed) {
@@ -81,6 +94,7 @@ public final class HostClient {
                 report.getCallerAddress(),
                 report.getDiskFreeBytes(),
                 report.getHeapUsedBytes(),
-                report.getCpuLoad());
+                report.getCpuLoad(),
+                report.getPollingClusterId());
     }
 }

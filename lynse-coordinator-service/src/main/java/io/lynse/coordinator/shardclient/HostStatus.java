@@ -22,6 +22,7 @@ import java.util.Set;
  * @param dialBackNodeId the id of the host at the requested dial-back address, or null if none was
  *     requested or the dial failed
  * @param callerAddress the caller's IP address as the host sees it
+ * @param pollingClusterId the cluster that polled the host recently, or empty if none did
  */
 public record HostStatus(
         String name,
@@ -40,7 +41,8 @@ public record HostStatus(
         String callerAddress,
         long diskFreeBytes,
         long heapUsedBytes,
-        double cpuLoad) {
+        double cpuLoad,
+        String pollingClusterId) {
 
     public HostStatus {
         seeds = List.copyOf(seeds);

@@ -10,6 +10,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.formation.BootstrapDecision.KeepWaiting;
+import io.lynse.coordinator.formation.BootstrapDecision.Observe;
 import io.lynse.coordinator.formation.BootstrapDecision.Refuse;
 import io.lynse.coordinator.formation.BootstrapDecision.Start;
 import io.lynse.coordinator.formation.BootstrapDecision.VerifyAddress;
@@ -28,6 +29,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 class BootstrapPolicyTest {
@@ -83,8 +85,23 @@ class BootstrapPolicyTest {
                             D_BY_IP),
                     arguments("a restart needs no seed", restart(D), "one", "d:9400"),
                     arguments(
-                            "a restart keeps the registered address",
-                            restart(host("d").advertising("x"), host("a").in("one")),
+                            "a seed restarts behind a forwarded port",
+                            restart(host("a").listeningOn(9500), host("a").in("one")),
+                            "one",
+                            "a:9400"),
+                    arguments(
+                            "a wiped seed joins through an added seed",
+                            decide(
+                                    host("a").seeds("a", "b"),
+                                    host("a").seeds("a", "b").polledBy("one"),
+                                    host("b").seeds("a").in("one")),
+                            "one",
+                            "a:9400"),
+                    arguments(
+                            "a restart advertises the registered address",
+                            restart(
+                                    host("d").advertising("d:9400").listeningOn(9500),
+                                    host("a").in("one")),
                             "one",
                             "d:9400"),
                     arguments(
@@ -158,11 +175,23 @@ class BootstrapPolicyTest {
                     arguments(
                             "a foreign directory with a cache",
                             restart(D, host("a").in("two")),
-                            "data_dir"),
+                            "different data_dir only if"),
                     arguments(
                             "a foreign directory among new seeds",
                             restart(host("d").seeds("x", "y"), host("x")),
                             "data_dir"),
+                    arguments(
+                            "a changed advertise",
+                            restart(host("d").advertising("x")),
+                            "grpc://x:9400"),
+                    arguments(
+                            "a changed port",
+                            restart(host("d").listeningOn(9500)),
+                            "grpc://d:9500"),
+                    arguments(
+                            "a seed's changed port",
+                            restart(host("a").listeningOn(9500)),
+                            "grpc://a:9400"),
                     arguments("a foreign cache", restart(host("d").in("two")), "cache.json"),
                     arguments("a renamed node", restart(host("d").named("e")), "cluster.node_id"),
                     arguments(
@@ -190,6 +219,11 @@ class BootstrapPolicyTest {
                             "a seed is down",
                             decide(A, A, B),
                             "c:9400 is unreachable (refused)",
+                            false),
+                    arguments(
+                            "a cluster polls a wiped seed",
+                            decide(A, A, B, host("c").polledBy("one")),
+                            "cluster one",
                             false),
                     arguments("no seed responds", decide(D), "a:9400", false),
                     arguments(
@@ -265,6 +299,12 @@ class BootstrapPolicyTest {
     }
 
     @Test
+    void newSeedsObserveBeforeTheyForm() {
+        var early = new SeedSurvey(survey(A, null, A, B, C).reports(), Map.of(), null, false);
+        assertThat(BootstrapPolicy.decide(A.local(), null, early)).isEqualTo(new Observe());
+    }
+
+    @Test
     void onlyMetaSeedsVote() {
         var start = (Start) decide(B, host("a").roles(INGEST), B, C);
         assertThat(start.owners()).extracting(NodeAddress::host).containsExactly("b");
@@ -315,6 +355,6 @@ class BootstrapPolicyTest {
         for (String seed : self.local().seeds()) {
             if (!reports.containsKey(seed)) failures.put(seed, "refused");
         }
-        return new SeedSurvey(reports, failures, dialBack);
+        return new SeedSurvey(reports, failures, dialBack, true);
     }
 }

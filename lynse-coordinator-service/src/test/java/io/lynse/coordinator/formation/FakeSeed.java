@@ -30,6 +30,8 @@ final class FakeSeed {
     private @Nullable NodeId dialled;
     private @Nullable String advertise;
     private String callerAddress = "10.0.0.4";
+    private String pollingClusterId = "";
+    private int grpcPort = 9400;
 
     private FakeSeed(String host) {
         address = host + ":9400";
@@ -96,6 +98,16 @@ final class FakeSeed {
         return this;
     }
 
+    FakeSeed polledBy(String cluster) {
+        pollingClusterId = cluster;
+        return this;
+    }
+
+    FakeSeed listeningOn(int port) {
+        grpcPort = port;
+        return this;
+    }
+
     HostImage image() {
         return new HostImage(name, nodeId, "grpc://" + address, roles, "", false);
     }
@@ -105,7 +117,7 @@ final class FakeSeed {
                 name,
                 nodeId,
                 clusterId.isEmpty() ? null : clusterId,
-                9400,
+                grpcPort,
                 false,
                 advertise,
                 seeds,
@@ -134,6 +146,7 @@ final class FakeSeed {
                 callerAddress,
                 0,
                 0,
-                0);
+                0,
+                pollingClusterId);
     }
 }

@@ -41,6 +41,6 @@ class MetadataRecoveryTest {
 
         assertThatThrownBy(() -> recovery.recover(cached, Deadline.after(Duration.ofMinutes(1))))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("equal nodes");
+                .hasMessageContainingAll("equal nodes", "not a backup");
     }
 }

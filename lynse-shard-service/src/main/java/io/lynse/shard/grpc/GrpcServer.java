@@ -260,8 +260,7 @@ public final class GrpcServer {
      * Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are
      * not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
      */
-    private record ControlExecutorSupplier(Executor controlExecutor)
-            implements ServerCallExecutorSupplier {
+    record ControlExecutorSupplier(Executor controlExecutor) implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());

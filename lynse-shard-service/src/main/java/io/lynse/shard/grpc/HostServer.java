@@ -1,20 +1,28 @@
 package io.lynse.shard.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.wire.v1.CheckpointFilesGrpc;
+import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.ReplicationGrpc;
 import io.lynse.wire.v1.ShardGrpc;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,9 +33,26 @@ import java.util.function.Supplier;
  */
 public final class HostServer implements AutoCloseable {
 
+    private static final int HOST_TASKS_MAX = 1024;
+
     private final ExecutorService callExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-", 0).factory());
     private final ExecutorService controlExecutor = GrpcServer.newControlExecutor();
+
+    /**
+     * Platform threads keep CPU-bound calls from delaying liveness polls. The control threads are
+     * not used, because a dial-back blocks. If the queue is full, a task runs like any other call.
+     */
+    private final ExecutorService hostExecutor =
+            new ThreadPoolExecutor(
+                    HostService.THREADS,
+                    HostService.THREADS,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(HOST_TASKS_MAX),
+                    Thread.ofPlatform().name("host-service-", 0).factory(),
+                    (task, _) -> callExecutor.execute(task));
+
     private final HealthStatusManager health = new HealthStatusManager();
     private final OwnerService owners;
     private final Server server;
@@ -51,6 +76,10 @@ public final class HostServer implements AutoCloseable {
         var key = new ApiKeyInterceptor(credentials.keys());
         server =
                 GrpcServer.listener(address, credentials, callExecutor, controlExecutor)
+                        // gRPC selects a call's executor on the default executor, so the default
+                        // must not wait for a virtual thread.
+                        .directExecutor()
+                        .callExecutor(new HostExecutorSupplier())
                         .addService(
                                 ServerInterceptors.interceptForward(
                                         host,
@@ -115,6 +144,20 @@ public final class HostServer implements AutoCloseable {
         }
         callExecutor.shutdown();
         controlExecutor.shutdown();
+        hostExecutor.shutdown();
         owners.close();
+    }
+
+    /** Selects an executor for every call, so that no service runs on a transport thread. */
+    private final class HostExecutorSupplier implements ServerCallExecutorSupplier {
+        private final ServerCallExecutorSupplier control =
+                new GrpcServer.ControlExecutorSupplier(controlExecutor);
+
+        @Override
+        public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+            return HostGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                    ? hostExecutor
+                    : Objects.requireNonNullElse(control.getExecutor(call, headers), callExecutor);
+        }
     }
 }

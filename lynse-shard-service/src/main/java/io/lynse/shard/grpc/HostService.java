@@ -30,19 +30,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The {@code Host} service. Its method runs on a virtual thread and may block. */
+/** The {@code Host} service. Its method blocks while it dials back. */
 final class HostService extends HostGrpc.HostImplBase {
+
+    /** The size of the service's thread pool. */
+    static final int THREADS = 8;
 
     private static final Logger log = LoggerFactory.getLogger(HostService.class);
     private static final Context.Key<String> CALLER = Context.key("caller address");
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
-    private static final int DIALS_MAX = 32;
+    private static final Duration POLL_EXPIRY = Duration.ofSeconds(10);
+
+    /** Blocked dials leave two threads for liveness polls. */
+    private static final int DIALS_MAX = THREADS - 2;
+
+    private record ClusterPoll(String clusterId, long atNanos) {}
 
     private final Supplier<HostDescription> description;
     private final Supplier<Optional<String>> clusterId;
     private final Function<String, ManagedChannel> connect;
     private final RecentApplicants applicants = new RecentApplicants();
     private final Semaphore dialPermits = new Semaphore(DIALS_MAX);
+    private volatile ClusterPoll lastPoll = new ClusterPoll("", System.nanoTime());
 
     HostService(
             Supplier<HostDescription> description,
@@ -65,6 +74,9 @@ final class HostService extends HostGrpc.HostImplBase {
                     Replies.decode("applicant", () -> HostWire.host(request.getApplicant())),
                     System.nanoTime());
         }
+        if (!request.getPollingClusterId().isEmpty()) {
+            lastPoll = new ClusterPoll(request.getPollingClusterId(), System.nanoTime());
+        }
         HostDescription self = description.get();
         return HostReport.newBuilder()
                 .setName(self.name())
@@ -85,7 +97,13 @@ final class HostService extends HostGrpc.HostImplBase {
                 .setDiskFreeBytes(self.diskFreeBytes())
                 .setHeapUsedBytes(self.heapUsedBytes())
                 .setCpuLoad(self.cpuLoad())
+                .setPollingClusterId(pollingClusterId())
                 .build();
+    }
+
+    private String pollingClusterId() {
+        ClusterPoll poll = lastPoll;
+        return System.nanoTime() - poll.atNanos() < POLL_EXPIRY.toNanos() ? poll.clusterId() : "";
     }
 
     /** Returns the node id of the host at the address, or an empty string if the call fails. */

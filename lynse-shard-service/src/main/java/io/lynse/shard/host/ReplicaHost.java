@@ -249,7 +249,8 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                             + ownCluster
                             + ", but the seeds belong to cluster "
                             + image.clusterId()
-                            + "; correct cluster.seeds, or specify an empty data_dir");
+                            + "; check cluster.seeds. Use a different data_dir only if this node is"
+                            + " meant to join the other cluster");
         }
         // An older image could bring back a deleted member.
         if (image.metaEpoch() < reconciledEpoch) return List.of();
