@@ -261,7 +261,7 @@ final class ClusterCommand implements Runnable {
 
     @Command(
             name = "forget",
-            description = "Removes a node that hosts nothing from a cluster of equal nodes.")
+            description = "Removes a node that is down for good from a cluster of equal nodes.")
     int forget(
             @Parameters(paramLabel = "NODE", description = "the node's cluster.node_id")
                     String node) {

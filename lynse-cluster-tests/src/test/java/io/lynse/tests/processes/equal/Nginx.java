@@ -60,7 +60,7 @@ record Nginx(Process process, Api api) implements AutoCloseable {
                 new ProcessBuilder(
                                 PROGRAM.toString(),
                                 "-p",
-                                config.getParent().toString(),
+                                directory.toAbsolutePath().toString(),
                                 "-c",
                                 config.toString())
                         .redirectErrorStream(true)
