@@ -8,6 +8,7 @@ import org.apache.coyote.Response;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 
@@ -24,6 +25,10 @@ public final class ApiProtocol extends Http11NioProtocol {
     private MemoryBudget queryBudget = MemoryBudget.unlimited();
     private Duration drainTimeout = Duration.ZERO;
     private volatile boolean draining;
+
+    public ApiProtocol() {
+        super(new ListenerFirstEndpoint());
+    }
 
     /** Must be called before the connector starts. */
     void configure(MemoryBudget queryBudget, Duration drainTimeout) {
@@ -43,10 +48,10 @@ public final class ApiProtocol extends Http11NioProtocol {
         super.pause();
     }
 
-    private void drain() {
+    private void drain() throws IOException, InterruptedException {
         // From here on, new connections are refused, and Tomcat serves new requests with
         // "Connection: close".
-        closeServerSocketGraceful();
+        ((ListenerFirstEndpoint) getEndpoint()).stopListening();
         draining = true;
         getEndpoint().awaitConnectionsClose(drainTimeout.toMillis());
         getEndpoint().getConnections().forEach(ApiProtocol::closeIfIdle);
