@@ -18,7 +18,7 @@ class EqualNodeExchangesE2E {
     void anEqualNodeRespondsLikeACoordinator(@TempDir Path directory) throws IOException {
         try (var cluster = new EqualCluster("equal-exchanges", 3, 12)) {
             RecordedExchangesE2E.assertMatches(
-                    cluster.start().node(1).api(), "cluster", "cluster-equal-nodes", directory);
+                    cluster.start().node(1).api(), "cluster", "cluster", directory);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.EqualCluster;
+import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.Node;
 import io.lynse.tests.ledger.Ledger;
 import io.lynse.tests.ledger.ObservedRow;
@@ -151,6 +152,35 @@ class EqualNodesE2E {
                     cluster.node(1).kill();
                     awaitStatus(observer, status -> isHealthy(status, 3) && isBalanced(status));
                 });
+    }
+
+    @Test
+    @Order(5)
+    void anOperatorForgetsADeadNodeAndDrainsALiveOne() throws IOException {
+        Node observer = cluster.node(0);
+        withoutFailedRequests(
+                observer.api(),
+                () -> {
+                    runCommand("forget", "node-2");
+                    cluster.addNode().start().awaitReady();
+                    awaitHealthy(observer, 4);
+                    runCommand("drain", "node-3");
+                    cluster.node(2).stop();
+                    JsonNode status =
+                            awaitStatus(observer, now -> isHealthy(now, 3) && isBalanced(now));
+                    assertThat(
+                                    status.path("nodes")
+                                            .valueStream()
+                                            .map(node -> node.path("id").asString()))
+                            .containsExactlyInAnyOrder("node-1", "node-3", "node-4", "node-5");
+                });
+    }
+
+    private void runCommand(String command, String node) throws IOException {
+        List<String> arguments = List.of("cluster", command, node, "--url", cluster.node(0).uri());
+        try (var process = LynseProcess.start(command, cluster.directory(), Map.of(), arguments)) {
+            assertThat(process.awaitExit()).as(process::output).isZero();
+        }
     }
 
     /**
