@@ -25,7 +25,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Polls every host once a second. Every coordinator runs a monitor, so a new leader already knows
@@ -63,6 +65,9 @@ public final class HostMonitor implements AutoCloseable {
     private final ClusterHealth health;
     private final Map<String, HostContact> contacts = new ConcurrentHashMap<>();
     private final PeriodicTask task = new PeriodicTask("lynse-hosts", POLL_INTERVAL, this::pollAll);
+
+    /** Only the polling thread writes this field. */
+    private volatile MemberTimeouts timeouts = MemberTimeouts.NONE;
 
     public HostMonitor(MetadataAuthority authority, ShardClients shards, ClusterHealth health) {
         this.authority = authority;
@@ -103,7 +108,7 @@ public final class HostMonitor implements AutoCloseable {
                 if (hostResponds && isIntact(group, member)) responsive.add(member.uri());
             }
         }
-        return new PlacementView(image, liveness, responsive);
+        return new PlacementView(image, liveness, responsive, timeouts.expired(System.nanoTime()));
     }
 
     /** Returns a host's last response, or empty if the host is down or has not responded yet. */
@@ -142,6 +147,19 @@ public final class HostMonitor implements AutoCloseable {
         Map<String, HostImage> hosts = PlacementView.topologyOf(image).hosts();
         contacts.keySet().retainAll(hosts.keySet());
         FanOut.callAll(hosts.values(), host -> update(host, image.clusterId()));
+        timeouts = timeouts.observe(unresponsiveMembers(view(image)), System.nanoTime());
+    }
+
+    /**
+     * Returns the members that do not respond to probes although their hosts are up. A member that
+     * reports corrupt data is not included, because its primary rebuilds it.
+     */
+    private Set<String> unresponsiveMembers(PlacementView view) {
+        return view.members().stream()
+                .filter(member -> view.livenessOf(member.host()) == HostLiveness.UP)
+                .map(PlacedMember::uri)
+                .filter(uri -> health.node(uri).filter(node -> node.report() == null).isPresent())
+                .collect(Collectors.toSet());
     }
 
     private HostContact update(HostImage host, String clusterId) {

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides the next placement actions. The decision is a pure function with no stored plan, so a new
@@ -24,6 +26,10 @@ import java.util.Optional;
  * replica count, removes surplus members, balances members, and balances primaries. A move adds a
  * member, waits until it is in sync, and then removes another. An in-sync member is removed only if
  * the replication factor is met by other members that are in sync and respond.
+ *
+ * <p>A member that has failed on a running host is replaced in the same way. If no other host is
+ * free, the member is removed first, so that its own host can take the replacement. A failed member
+ * is never removed while it is in the in-sync set.
  *
  * <p>A balancing move starts only if it spreads a group over more zones, or narrows a difference of
  * at least two members between hosts. A balanced cluster therefore causes no action. A group
@@ -42,6 +48,7 @@ public final class PlacementPolicy {
     private final int replicationFactor;
     private final ProjectedPlacement projected;
     private final PrimaryBalance primaries;
+    private final Set<HostImage> hostsWithFailedMembers;
     private final Map<String, Integer> fills = new HashMap<>();
     private final List<PlacementAction> actions = new ArrayList<>();
 
@@ -53,6 +60,8 @@ public final class PlacementPolicy {
         this.replicationFactor = view.topology().replicationFactor();
         this.projected = new ProjectedPlacement(view);
         this.primaries = new PrimaryBalance(view, projected);
+        this.hostsWithFailedMembers =
+                view.members().stream().filter(view::hasFailed).map(PlacedMember::host).collect(Collectors.toSet());
         view.fills().forEach(member -> fills.merge(member.host().name(), 1, Integer::sum));
         view.image().groups().values().stream()
                 .filter(view::hasResponsivePrimary)
@@ -107,7 +116,7 @@ public final class PlacementPolicy {
             (inNewZone.isEmpty() ? targets : inNewZone)
                     .stream()
                             .filter(this::canStartFill)
-                            .min(Comparator.comparingInt(projected::load))
+                            .min(Comparator.comparing(this::hasFailedMember).thenComparingInt(projected::load))
                             .ifPresent(host -> place(group, host));
         }
     }
@@ -116,10 +125,11 @@ public final class PlacementPolicy {
         List<PlacedMember> retained = projected.retained(group.id());
         return view.members(group).stream()
                 .filter(member -> !retained.contains(member))
+                .filter(member -> !(member.inSync() && view.hasFailed(member)))
                 .filter(
                         member ->
                                 view.reliableWithout(member) >= requiredMembers()
-                                        || isUnneededFill(member, retained))
+                                        || isUnneededFill(member, retained) || blocksItsReplacement(group, member))
                 .min(Comparator.comparing(PlacedMember::primary))
                 .flatMap(
                         member ->
@@ -145,6 +155,24 @@ public final class PlacementPolicy {
                         .allMatch(other -> other.responsive() && other.serial() < member.serial());
     }
 
+    /**
+     * Returns whether a failed member occupies the only host that could take its replacement, and
+     * enough reliable members have the acknowledged writes.
+     */
+    private boolean blocksItsReplacement(ShardGroupImage group, PlacedMember member) {
+        int required =
+                Math.min(view.image().durability().minActiveMembers(), group.activeMembers().size());
+        return view.hasFailed(member)
+                && retainedCount(group) < replicationFactor
+                && targets(group).isEmpty()
+                && view.reliableWithout(member) >= required;
+    }
+
+    /** The cause of a failure, such as a full disk, may also affect a new member on the host. */
+    private boolean hasFailedMember(HostImage host) {
+        return hostsWithFailedMembers.contains(host);
+    }
+
     private void balanceMembers() {
         for (Optional<Move> move = bestMove(); move.isPresent(); move = bestMove()) {
             place(move.get().group(), move.get().target());
@@ -157,7 +185,7 @@ public final class PlacementPolicy {
             if (!isSettled(group)) continue;
             for (HostImage target : targets(group)) {
                 Gain gain = projected.gainOfMove(group.id(), target);
-                if (canStartFill(target) && gain.compareTo(Gain.NONE) > 0) {
+                if (canStartFill(target) && !hasFailedMember(target) && gain.compareTo(Gain.NONE) > 0) {
                     moves.add(new Move(group, target, gain));
                 }
             }

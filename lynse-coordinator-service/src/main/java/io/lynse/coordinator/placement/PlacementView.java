@@ -19,13 +19,21 @@ import java.util.Set;
  *
  * @param liveness the condition of each host by name; a missing host counts as joining
  * @param responsive the URIs of the members that respond and have intact data
+ * @param timedOut the URIs of the members whose {@link MemberTimeouts timeout} has expired
  */
 public record PlacementView(
-        ClusterImage image, Map<String, HostLiveness> liveness, Set<String> responsive) {
+        ClusterImage image, Map<String, HostLiveness> liveness, Set<String> responsive, Set<String> timedOut) {
 
     public PlacementView {
         liveness = Map.copyOf(liveness);
         responsive = Set.copyOf(responsive);
+        timedOut = Set.copyOf(timedOut);
+    }
+
+    /** Creates a view in which no member has timed out. */
+    public PlacementView(
+            ClusterImage image, Map<String, HostLiveness> liveness, Set<String> responsive) {
+        this(image, liveness, responsive, Set.of());
     }
 
     /**
@@ -91,6 +99,7 @@ public record PlacementView(
                 .filter(this::hasResponsivePrimary)
                 .flatMap(group -> members(group).stream())
                 .filter(member -> !member.inSync() && !livenessOf(member.host()).isDown())
+                .filter(member -> !hasFailed(member))
                 .toList();
     }
 
@@ -110,6 +119,13 @@ public record PlacementView(
     /** Returns whether a host can receive a member or a primary now. */
     boolean isAvailable(HostImage host) {
         return isEligible(host) && livenessOf(host) == HostLiveness.UP;
+    }
+
+    /** Returns whether a member must be replaced although its host is up. */
+    boolean hasFailed(PlacedMember member) {
+        return timedOut.contains(member.uri())
+                && !member.responsive()
+                && livenessOf(member.host()) == HostLiveness.UP;
     }
 
     /** Returns whether a member is in sync, responds, and is not about to stop. */

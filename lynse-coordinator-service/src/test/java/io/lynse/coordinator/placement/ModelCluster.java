@@ -32,6 +32,8 @@ final class ModelCluster {
 
     private final Map<String, HostLiveness> liveness = new HashMap<>();
     private final Set<String> usedNames = new HashSet<>();
+    private final Set<String> unresponsive = new HashSet<>();
+    private final Set<String> timedOut = new HashSet<>();
     private ClusterImage image;
 
     ModelCluster(int groups, int replicationFactor, String... names) {
@@ -47,8 +49,8 @@ final class ModelCluster {
     PlacementView view() {
         Set<String> responsive =
                 new PlacementView(image, liveness, Set.of())
-                        .members().stream().map(PlacedMember::uri).collect(Collectors.toSet());
-        return new PlacementView(image, liveness, responsive);
+                        .members().stream().map(PlacedMember::uri).filter(uri -> !unresponsive.contains(uri)).collect(Collectors.toSet());
+        return new PlacementView(image, liveness, responsive, timedOut);
     }
 
     HostImage host(String name) {
@@ -68,6 +70,22 @@ final class ModelCluster {
 
     ModelCluster set(String name, HostLiveness next) {
         liveness.put(name, next);
+        return this;
+    }
+
+    /** Makes the current members of a host unresponsive. The host itself keeps responding. */
+    ModelCluster breakMembers(String name) {
+        view().membersOn(host(name)).forEach(member -> unresponsive.add(member.uri()));
+        return this;
+    }
+
+    ModelCluster expireTimeouts() {
+        timedOut.addAll(unresponsive);
+        return this;
+    }
+
+    ModelCluster repairMembers() {
+        unresponsive.clear();
         return this;
     }
 
@@ -106,6 +124,7 @@ final class ModelCluster {
     }
 
     void catchUp(PlacedMember fill) {
+        if (unresponsive.contains(fill.uri())) return;
         ShardGroupImage group = image.group(fill.group());
         apply(
                 new Command.MarkActive(
@@ -150,6 +169,7 @@ final class ModelCluster {
                 boolean inSync = image.group(group).activeMembers().contains(member(group, uri));
                 apply(new Command.RetireReplica(group, uri, version));
                 if (inSync) {
+                    assertThat(timedOut).doesNotContain(uri);
                     assertThat(view().members(image.group(group)))
                             .filteredOn(member -> member.inSync() && member.responsive())
                             .hasSizeGreaterThanOrEqualTo(view().topology().replicationFactor());

@@ -37,6 +37,15 @@ class PlacementPolicyTest {
         return new ModelCluster(1, 3, "a").join("b").step();
     }
 
+    /** The members on a host have been unresponsive for the whole timeout. */
+    private static ModelCluster failed(ModelCluster cluster, String host) {
+        return cluster.breakMembers(host).failOver().expireTimeouts();
+    }
+
+    private static ModelCluster replacingFailedC() {
+        return failed(abc().join("d"), "c").step();
+    }
+
     static List<Arguments> table() {
         return List.of(
                 arguments("a balanced cluster", new ModelCluster(12, 3, "a", "b", "c"), ""),
@@ -87,6 +96,20 @@ class PlacementPolicyTest {
                         "a new zone appears",
                         new ModelCluster(1, 2, "a.east", "b.east").join("c.west"),
                         "place c.west"),
+                arguments("a member may still open", abc().join("d").breakMembers("c").failOver(), ""),
+                arguments("a member has failed", failed(abc().join("d"), "c"), "place d"),
+                arguments("a failed member's replacement is filling", replacingFailedC(), ""),
+                arguments("a failed member's replacement is in sync", replacingFailedC().catchUp(), "retire c"),
+                arguments("a failed member recovers first", replacingFailedC().repairMembers(), "retire d"),
+                arguments("no other host can replace a failed member", failed(abc(), "c"), "retire c"),
+                arguments("a failed member was retired", failed(abc(), "c").step(), "place c"),
+                arguments("the new member cannot open either", failed(abc(), "c").step().step().breakMembers("c"), ""),
+                arguments("a failed member is in sync", abc().breakMembers("c").expireTimeouts(), ""),
+                arguments("a failed member is needed in the in-sync set", failed(new ModelCluster(1, 2, "a", "b").join("c"), "b"), "place c"),
+                arguments("a failed member is in sync, like its replacement", abc().join("d").breakMembers("c").expireTimeouts().step().catchUp(), ""),
+                arguments("a member has failed and another is down", failed(abc(), "c").set("b", DOWN), ""),
+                arguments("a member has failed and the primary is down", failed(abc(), "c").set("a", DOWN), ""),
+                arguments("a failed member's host restarts", failed(abc(), "c").set("c", DOWN), ""),
                 arguments("the second member is filling", grown(), ""),
                 arguments("the second member is in sync", grown().catchUp(), "minimum 2"),
                 arguments(
@@ -120,6 +143,29 @@ class PlacementPolicyTest {
                                         .hasSize(9)
                                         .filteredOn(PlacedMember::primary)
                                         .hasSize(3));
+    }
+
+    @Test
+    void failedMembersAreRebuiltOnTheSameHostAndPrimariesReturn() {
+        var cluster = failed(new ModelCluster(12, 3, "a", "b", "c"), "c");
+
+        PlacementView view = cluster.converge().view();
+
+        assertThat(view.membersOn(cluster.host("c")))
+                .hasSize(12)
+                .allMatch(view::isReliable)
+                .filteredOn(PlacedMember::primary)
+                .hasSize(4);
+    }
+
+    @Test
+    void failedMembersDoNotBlockADrain() {
+        var cluster = failed(new ModelCluster(12, 3, "a", "b", "c", "d"), "c").drain("b");
+
+        PlacementView view = cluster.converge().view();
+
+        assertThat(view.membersOn(cluster.host("b"))).isEmpty();
+        assertThat(view.members()).hasSize(36).allMatch(view::isReliable);
     }
 
     @Test
