@@ -61,7 +61,10 @@ public final class PlacementPolicy {
         this.projected = new ProjectedPlacement(view);
         this.primaries = new PrimaryBalance(view, projected);
         this.hostsWithFailedMembers =
-                view.members().stream().filter(view::hasFailed).map(PlacedMember::host).collect(Collectors.toSet());
+                view.members().stream()
+                        .filter(view::hasFailed)
+                        .map(PlacedMember::host)
+                        .collect(Collectors.toSet());
         view.fills().forEach(member -> fills.merge(member.host().name(), 1, Integer::sum));
         view.image().groups().values().stream()
                 .filter(view::hasResponsivePrimary)
@@ -116,7 +119,9 @@ public final class PlacementPolicy {
             (inNewZone.isEmpty() ? targets : inNewZone)
                     .stream()
                             .filter(this::canStartFill)
-                            .min(Comparator.comparing(this::hasFailedMember).thenComparingInt(projected::load))
+                            .min(
+                                    Comparator.comparing(this::hasFailedMember)
+                                            .thenComparingInt(projected::load))
                             .ifPresent(host -> place(group, host));
         }
     }
@@ -129,7 +134,8 @@ public final class PlacementPolicy {
                 .filter(
                         member ->
                                 view.reliableWithout(member) >= requiredMembers()
-                                        || isUnneededFill(member, retained) || blocksItsReplacement(group, member))
+                                        || isUnneededFill(member, retained)
+                                        || blocksItsReplacement(group, member))
                 .min(Comparator.comparing(PlacedMember::primary))
                 .flatMap(
                         member ->
@@ -161,7 +167,8 @@ public final class PlacementPolicy {
      */
     private boolean blocksItsReplacement(ShardGroupImage group, PlacedMember member) {
         int required =
-                Math.min(view.image().durability().minActiveMembers(), group.activeMembers().size());
+                Math.min(
+                        view.image().durability().minActiveMembers(), group.activeMembers().size());
         return view.hasFailed(member)
                 && retainedCount(group) < replicationFactor
                 && targets(group).isEmpty()
@@ -185,7 +192,9 @@ public final class PlacementPolicy {
             if (!isSettled(group)) continue;
             for (HostImage target : targets(group)) {
                 Gain gain = projected.gainOfMove(group.id(), target);
-                if (canStartFill(target) && !hasFailedMember(target) && gain.compareTo(Gain.NONE) > 0) {
+                if (canStartFill(target)
+                        && !hasFailedMember(target)
+                        && gain.compareTo(Gain.NONE) > 0) {
                     moves.add(new Move(group, target, gain));
                 }
             }

@@ -22,7 +22,10 @@ import java.util.Set;
  * @param timedOut the URIs of the members whose {@link MemberTimeouts timeout} has expired
  */
 public record PlacementView(
-        ClusterImage image, Map<String, HostLiveness> liveness, Set<String> responsive, Set<String> timedOut) {
+        ClusterImage image,
+        Map<String, HostLiveness> liveness,
+        Set<String> responsive,
+        Set<String> timedOut) {
 
     public PlacementView {
         liveness = Map.copyOf(liveness);

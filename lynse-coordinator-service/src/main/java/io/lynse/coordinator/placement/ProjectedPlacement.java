@@ -15,11 +15,11 @@ import java.util.Objects;
  * The placement that results when all moves in progress have finished.
  *
  * <p>The metadata does not record why a member was added, so the moves are derived from the member
- * serials. Each group starts with its oldest members that are on eligible hosts and have not failed, up to the replication
- * factor. The remaining members are then added in the order of their creation, and each displaces
- * the worst-placed member of its group, which may be the new member itself. A new move has the
- * highest serial, so it does not change the outcome of the earlier moves, and the next evaluation
- * derives the move that was intended.
+ * serials. Each group starts with its oldest members that are on eligible hosts and have not
+ * failed, up to the replication factor. The remaining members are then added in the order of their
+ * creation, and each displaces the worst-placed member of its group, which may be the new member
+ * itself. A new move has the highest serial, so it does not change the outcome of the earlier
+ * moves, and the next evaluation derives the move that was intended.
  */
 final class ProjectedPlacement {
 
@@ -53,7 +53,10 @@ final class ProjectedPlacement {
             retained.put(group.id(), new ArrayList<>());
             List<PlacedMember> oldestFirst =
                     view.members(group).stream()
-                            .filter(member -> view.isEligible(member.host()) && !view.hasFailed(member))
+                            .filter(
+                                    member ->
+                                            view.isEligible(member.host())
+                                                    && !view.hasFailed(member))
                             .sorted(Comparator.comparingLong(PlacedMember::serial))
                             .toList();
             oldestFirst.stream().limit(replicationFactor).forEach(this::add);

@@ -49,7 +49,10 @@ final class ModelCluster {
     PlacementView view() {
         Set<String> responsive =
                 new PlacementView(image, liveness, Set.of())
-                        .members().stream().map(PlacedMember::uri).filter(uri -> !unresponsive.contains(uri)).collect(Collectors.toSet());
+                        .members().stream()
+                                .map(PlacedMember::uri)
+                                .filter(uri -> !unresponsive.contains(uri))
+                                .collect(Collectors.toSet());
         return new PlacementView(image, liveness, responsive, timedOut);
     }
 

@@ -96,19 +96,47 @@ class PlacementPolicyTest {
                         "a new zone appears",
                         new ModelCluster(1, 2, "a.east", "b.east").join("c.west"),
                         "place c.west"),
-                arguments("a member may still open", abc().join("d").breakMembers("c").failOver(), ""),
+                arguments(
+                        "a member may still open",
+                        abc().join("d").breakMembers("c").failOver(),
+                        ""),
                 arguments("a member has failed", failed(abc().join("d"), "c"), "place d"),
                 arguments("a failed member's replacement is filling", replacingFailedC(), ""),
-                arguments("a failed member's replacement is in sync", replacingFailedC().catchUp(), "retire c"),
-                arguments("a failed member recovers first", replacingFailedC().repairMembers(), "retire d"),
-                arguments("no other host can replace a failed member", failed(abc(), "c"), "retire c"),
+                arguments(
+                        "a failed member's replacement is in sync",
+                        replacingFailedC().catchUp(),
+                        "retire c"),
+                arguments(
+                        "a failed member recovers first",
+                        replacingFailedC().repairMembers(),
+                        "retire d"),
+                arguments(
+                        "no other host can replace a failed member",
+                        failed(abc(), "c"),
+                        "retire c"),
                 arguments("a failed member was retired", failed(abc(), "c").step(), "place c"),
-                arguments("the new member cannot open either", failed(abc(), "c").step().step().breakMembers("c"), ""),
-                arguments("a failed member is in sync", abc().breakMembers("c").expireTimeouts(), ""),
-                arguments("a failed member is needed in the in-sync set", failed(new ModelCluster(1, 2, "a", "b").join("c"), "b"), "place c"),
-                arguments("a failed member is in sync, like its replacement", abc().join("d").breakMembers("c").expireTimeouts().step().catchUp(), ""),
-                arguments("a member has failed and another is down", failed(abc(), "c").set("b", DOWN), ""),
-                arguments("a member has failed and the primary is down", failed(abc(), "c").set("a", DOWN), ""),
+                arguments(
+                        "the new member cannot open either",
+                        failed(abc(), "c").step().step().breakMembers("c"),
+                        ""),
+                arguments(
+                        "a failed member is in sync", abc().breakMembers("c").expireTimeouts(), ""),
+                arguments(
+                        "a failed member is needed in the in-sync set",
+                        failed(new ModelCluster(1, 2, "a", "b").join("c"), "b"),
+                        "place c"),
+                arguments(
+                        "a failed member is in sync, like its replacement",
+                        abc().join("d").breakMembers("c").expireTimeouts().step().catchUp(),
+                        ""),
+                arguments(
+                        "a member has failed and another is down",
+                        failed(abc(), "c").set("b", DOWN),
+                        ""),
+                arguments(
+                        "a member has failed and the primary is down",
+                        failed(abc(), "c").set("a", DOWN),
+                        ""),
                 arguments("a failed member's host restarts", failed(abc(), "c").set("c", DOWN), ""),
                 arguments("the second member is filling", grown(), ""),
                 arguments("the second member is in sync", grown().catchUp(), "minimum 2"),

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * <pre>
  *   lynse.lock, node.id       see {@link DataDirectory}
  *   host                      see {@link HostIdentity}
+ *   placement, keep-members   see {@link DeletionGuard}
  *   metadata/                 the Raft log and snapshots
  *   members/MEMBER/           the data directory of one member
  *   members/MEMBER.deleted/   a member whose deletion has not finished

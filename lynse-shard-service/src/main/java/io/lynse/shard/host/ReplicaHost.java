@@ -56,6 +56,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     private final MetadataOwner owner;
     private final MemberResources resources;
     private final HostedMembers members;
+    private final DeletionGuard deletions;
     private final HostServer server;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean stopping;
@@ -72,6 +73,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         this.owner = owner;
         resources = new MemberResources(directory.path(), credentials, memoryFactory, VERSION);
         members = new HostedMembers(directory, resources);
+        deletions = new DeletionGuard(directory.path());
         server =
                 new HostServer(
                         address(settings),
@@ -103,6 +105,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         }
         var host = new ReplicaHost(settings, directory, owner, credentials, memoryFactory);
         try {
+            host.deletions.load();
             host.listen();
             host.openStoredMembers();
             return host;
@@ -218,7 +221,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     /**
      * Creates the members that the image puts on this host, and deletes those that were removed.
      * Waits briefly for new members to open; deletions finish in the background. An image that is
-     * older than an earlier one is ignored.
+     * older than an earlier one is ignored. After a metadata rollback, no member is deleted.
      *
      * @throws HostException if the image belongs to another cluster; nothing is changed
      */
@@ -256,8 +259,10 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         if (image.metaEpoch() < reconciledEpoch) return List.of();
         reconciledEpoch = image.metaEpoch();
         var changes = MemberChanges.decide(image, topology, settings.name(), members.names());
+        if (deletions.observe(KnownPlacement.of(image, topology))) {
+            changes.delete().forEach(members::delete);
+        }
         changes.create().forEach(members::open);
-        changes.delete().forEach(members::delete);
         return changes.create();
     }
 

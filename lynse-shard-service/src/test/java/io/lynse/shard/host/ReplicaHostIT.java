@@ -84,7 +84,7 @@ class ReplicaHostIT {
 
     @BeforeEach
     void startWithTwoMembers() {
-        start();
+        start(0);
         host.reconcile(image(CLUSTER, 10, 3, FIRST, SECOND));
         awaitMembers(FIRST, SECOND);
     }
@@ -112,7 +112,7 @@ class ReplicaHostIT {
         assertThat(status(SECOND).getLastLsn()).isZero();
         assertThat(registry.get("lynse.host.members").gauge().value()).isEqualTo(2);
         assertThat(registry.get("lynse.member.last.lsn").tag("member", FIRST).gauge().value())
-                .isEqualTo(status(FIRST).getLastLsn());
+                .isEqualTo((double) status(FIRST).getLastLsn());
         assertAbsent("g02-3");
     }
 
@@ -142,7 +142,7 @@ class ReplicaHostIT {
         NodeId hostId = host.nodeId();
 
         stop();
-        start();
+        start(0);
 
         awaitMembers(FIRST, SECOND);
         assertThat(host.nodeId()).isEqualTo(hostId);
@@ -152,7 +152,12 @@ class ReplicaHostIT {
     }
 
     @Test
-    void onlyAnImageThatAssignedTheSerialDeletesAMember() {
+    void onlyAnImageThatAssignedTheSerialDeletesAMember() throws IOException {
+        // Without a stored placement, the host cannot tell that the counter has decreased.
+        stop();
+        Files.delete(root.resolve("data/placement"));
+        start(0);
+
         // The image lacks both members, but predates the second one.
         host.reconcile(image(CLUSTER, 11, 2, "g02-0"));
 
@@ -164,6 +169,31 @@ class ReplicaHostIT {
         assertAbsent(FIRST);
         stop();
         assertThat(directoryOf(SECOND)).exists();
+    }
+
+    @Test
+    void rolledBackMetadataDeletesNothingEvenAfterRestarts() {
+        stop();
+        start(port);
+        // The restored metadata has assigned the serial of the second member again.
+        host.reconcile(image(CLUSTER, 20, 4, FIRST, "g02-2"));
+        stop();
+        start(port);
+        host.reconcile(image(CLUSTER, 30, 9, "g02-8"));
+
+        stop();
+        assertThat(directoryOf(FIRST)).exists();
+        assertThat(directoryOf(SECOND)).exists();
+    }
+
+    @Test
+    void aMemberThatWasRetiredWhileTheHostWasDownIsDeleted() {
+        stop();
+        start(port);
+
+        host.reconcile(image(CLUSTER, 20, 9, FIRST, "g02-8"));
+
+        eventually().until(() -> !Files.exists(directoryOf(SECOND)));
     }
 
     @Test
@@ -209,7 +239,7 @@ class ReplicaHostIT {
         stop();
         Path leftover = Files.move(directoryOf(FIRST), directoryOf(FIRST + ".deleted"));
 
-        start();
+        start(0);
 
         assertThat(leftover).doesNotExist();
         awaitMembers(SECOND);
@@ -220,7 +250,7 @@ class ReplicaHostIT {
         stop();
         Path corrupt = Files.writeString(directoryOf(FIRST).resolve("membership"), "garbage");
 
-        start();
+        start(0);
 
         awaitMembers(SECOND);
         assertAbsent(FIRST);
@@ -305,8 +335,8 @@ class ReplicaHostIT {
         assertThat(status(FIRST).getDraining()).isTrue();
     }
 
-    private void start() {
-        host = startHost("data", "node-1", 0);
+    private void start(int grpcPort) {
+        host = startHost("data", "node-1", grpcPort);
         port = host.port();
         channel = NodeChannels.factory(KEY, Tls.NONE).apply("127.0.0.1:" + port);
     }
