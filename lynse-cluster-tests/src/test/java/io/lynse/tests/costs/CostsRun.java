@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the cost of replication, the recovery time and the stability under load, and compares
- * them with their targets. {@code -Dlynse.parts=ingest,catch-up,pressure} selects the benchmarks.
- * {@code -Dlynse.rounds=9}, {@code -Dlynse.missed=100000} (rows) and {@code -Dlynse.minutes=10} set
- * their sizes, respectively. The targets assume an otherwise idle machine; ratios are somewhat less
- * sensitive to other load.
+ * Measures the cost of replication, the recovery time, the stability under load and the cost of
+ * equal nodes, and compares them with their targets. {@code
+ * -Dlynse.parts=ingest,catch-up,pressure,layout} selects the benchmarks. The module's README lists
+ * their options. The targets assume an otherwise idle machine; ratios are somewhat less sensitive
+ * to other load.
  */
 class CostsRun {
 
@@ -28,6 +28,7 @@ class CostsRun {
         BENCHMARKS.put("ingest", new IngestBenchmark());
         BENCHMARKS.put("catch-up", new CatchUpCost());
         BENCHMARKS.put("pressure", new OverloadBenchmark());
+        BENCHMARKS.put("layout", new LayoutBenchmark());
     }
 
     @Test

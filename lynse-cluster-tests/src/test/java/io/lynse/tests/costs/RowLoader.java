@@ -6,28 +6,38 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.BinaryBodyBuilder;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
  * A collection with 384 dimensions and about 150 bytes of fields per row, and the requests that
- * fill it. Every batch reuses the same vectors with different ids.
+ * fill and search it. Every batch reuses the same vectors with different ids.
+ *
+ * @param apis the servers; each request goes to a random one, as behind a load balancer
  */
-record RowLoader(Api api, String collection) {
+record RowLoader(List<Api> apis, String collection) {
 
     static final int DIMENSION = 384;
     static final int BATCH = 1_000;
     private static final int CONNECTIONS = 4;
+    private static final int SEARCH_CONNECTIONS = 8;
+    private static final int QUERIES = 32;
+    private static final int HITS = 10;
     private static final String DATABASE = "costs";
     private static final byte[] BODY = body();
 
@@ -56,12 +66,16 @@ record RowLoader(Api api, String collection) {
 
     /** Creates an empty collection, replacing any existing one. */
     static RowLoader recreate(ServerCluster cluster, String collection) {
-        var rows = new RowLoader(cluster.api(), collection);
+        return recreate(List.of(cluster.api()), collection);
+    }
+
+    static RowLoader recreate(List<Api> apis, String collection) {
+        var rows = new RowLoader(apis, collection);
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () ->
-                                rows.api
+                                rows.api()
                                                         .post(
                                                                 "/create_database",
                                                                 Map.of("database_name", DATABASE))
@@ -81,10 +95,30 @@ record RowLoader(Api api, String collection) {
 
     /** Posts a request, with the database and collection names added to the body. */
     ApiResponse post(String path, Map<String, ?> body) throws IOException {
+        return api().post(path, named(body));
+    }
+
+    private Api api() {
+        return apis.get(ThreadLocalRandom.current().nextInt(apis.size()));
+    }
+
+    private Map<String, ?> named(Map<String, ?> body) {
         var named = new HashMap<String, Object>(body);
         named.put("database_name", DATABASE);
         named.put("collection_name", collection);
-        return api.post(path, named);
+        return named;
+    }
+
+    /** Returns the number of shard groups that the collection spans. */
+    long groupCount() throws IOException {
+        JsonNode collections =
+                api().get("/cluster_info").orFail("/cluster_info").params().required("collections");
+        return collections
+                .required(DATABASE + "/" + collection)
+                .required("bucket_to_group")
+                .valueStream()
+                .distinct()
+                .count();
     }
 
     /**
@@ -94,10 +128,10 @@ record RowLoader(Api api, String collection) {
      */
     ApiResponse writeBatch(String verb, long first) throws IOException {
         String path = verb.equals("add") ? "/add_binary_ids" : "/upsert_binary";
-        return api.postBinary(
-                "%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
-                        .formatted(path, DATABASE, collection, DIMENSION, BATCH, first),
-                BODY);
+        return api().postBinary(
+                        "%s?database_name=%s&collection_name=%s&dim=%d&n_vectors=%d&ids_encoding=range&ids_start=%d&return_ids=false"
+                                .formatted(path, DATABASE, collection, DIMENSION, BATCH, first),
+                        BODY);
     }
 
     /**
@@ -114,13 +148,44 @@ record RowLoader(Api api, String collection) {
                     }
                     return id;
                 };
-        try (var threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-            for (Future<Long> done :
-                    threads.invokeAll(Collections.nCopies(CONNECTIONS, connection))) {
+        runConcurrently(CONNECTIONS, connection);
+    }
+
+    /**
+     * Sends searches over several connections for the duration. Returns the searches per second.
+     */
+    double searchRate(Duration duration) throws IOException {
+        var random = new Random(13);
+        // The bodies are serialized first, because the client shares the CPU with the servers.
+        List<String> bodies =
+                IntStream.range(0, QUERIES)
+                        .mapToObj(_ -> named(Map.of("vector", vector(random), "k", HITS)))
+                        .map(Api.JSON::writeValueAsString)
+                        .toList();
+        var sent = new AtomicInteger();
+        long start = System.nanoTime();
+        runConcurrently(
+                SEARCH_CONNECTIONS,
+                () -> {
+                    while (System.nanoTime() - start < duration.toNanos()) {
+                        String body = bodies.get(sent.getAndIncrement() % QUERIES);
+                        JsonNode result = api().postJson("/search", body).orFail("search").params();
+                        if (result.at("/items/ids").size() != HITS) {
+                            throw new IOException("expected " + HITS + " hits: " + result);
+                        }
+                    }
+                    return sent.get();
+                });
+        return sent.get() / ((System.nanoTime() - start) / 1e9);
+    }
+
+    private static <T> void runConcurrently(int count, Callable<T> connection) throws IOException {
+        try (var threads = Executors.newFixedThreadPool(count)) {
+            for (Future<T> done : threads.invokeAll(Collections.nCopies(count, connection))) {
                 done.get();
             }
         } catch (ExecutionException failed) {
-            throw new IOException("not all rows were added", failed);
+            throw new IOException("a request failed: " + failed.getCause(), failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException(interrupted);

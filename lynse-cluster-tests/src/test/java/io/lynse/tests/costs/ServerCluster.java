@@ -26,7 +26,7 @@ final class ServerCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** Replaces the JVM options that tests normally use. Only the memory sizes are set. */
-    private static final Map<String, String> PRODUCTION_JVM =
+    static final Map<String, String> PRODUCTION_JVM =
             Map.of("LYNSE_JAVA_OPTS", LynseProcess.FIXED_MEMORY);
 
     private final Cluster cluster;

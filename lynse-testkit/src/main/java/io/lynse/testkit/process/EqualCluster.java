@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -20,14 +21,23 @@ public final class EqualCluster implements AutoCloseable {
 
     private final Path directory;
     private final int groups;
+    private final Map<String, String> environment;
     private final String[] flags;
     private final List<Integer> seedPorts;
     private final List<Node> nodes = new ArrayList<>();
 
     /** Configures the seed nodes {@code node-1} and so on, without starting them. */
     public EqualCluster(String test, int seeds, int groups, String... flags) throws IOException {
+        this(Repository.freshDirectory(test), seeds, groups, Node.FAST_START_ENVIRONMENT, flags);
+    }
+
+    /** Configures the seed nodes in an existing directory, with these environment variables. */
+    public EqualCluster(
+            Path directory, int seeds, int groups, Map<String, String> environment, String... flags)
+            throws IOException {
+        this.environment = Map.copyOf(environment);
         this.flags = flags.clone();
-        this.directory = Repository.freshDirectory(test);
+        this.directory = directory;
         this.groups = groups;
         this.seedPorts = FreePorts.find(seeds);
         for (int port : seedPorts) configure(port);
@@ -66,13 +76,20 @@ public final class EqualCluster implements AutoCloseable {
                   groups: %d
                 """
                         .formatted(httpPort, name, name, seeds, grpcPort, groups));
-        Node node = Node.equalNode(name, httpPort, directory).withFlags(flags);
+        Node node =
+                Node.equalNode(name, httpPort, directory)
+                        .withEnvironment(environment)
+                        .withFlags(flags);
         nodes.add(node);
         return node;
     }
 
     public Node node(int index) {
         return nodes.get(index);
+    }
+
+    public List<Node> nodes() {
+        return List.copyOf(nodes);
     }
 
     public Path directory() {

@@ -5,6 +5,7 @@ import io.lynse.testkit.http.Api;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -233,6 +234,16 @@ public final class Node implements AutoCloseable {
     /** Returns the user and system CPU time of the process since it started. */
     public Duration cpuTime() {
         return running().cpuTime();
+    }
+
+    /** Returns the resident set size (RSS) of the process. Requires Linux. */
+    public long residentBytes() throws IOException {
+        Path status = Path.of("/proc", Long.toString(running().pid()), "status");
+        return Files.readAllLines(status).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+                .findFirst()
+                .orElseThrow(() -> new IOException(status + " has no VmRSS line"));
     }
 
     /** Returns the output of all runs. */
