@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Writes the data directories that the compatibility tests open. See docs/reference/compatibility.md.
 
-Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER
+Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
+
+ARCHIVE is node.zip, cluster.zip or equal-nodes.zip. By default, the script writes all three.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -31,6 +33,8 @@ HOST = "127.76.0.1"
 NODE_PORT = 8590
 SHARD_PORTS = {"sg0-primary": 8591, "sg0-replica": 8592, "sg1-primary": 8593}
 COORDINATOR_PORT = 8594
+EQUAL_NODE_PORTS = {"node-1": 8601, "node-2": 8602, "node-3": 8603}
+CLUSTER_PORT_OFFSET = 10
 DATABASE = "released"
 DIMENSION = 8
 GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows.
@@ -91,7 +95,10 @@ class Servers:
     running: dict[int, subprocess.Popen[bytes]] = field(default_factory=dict)
 
     def start(self, port: int, *flags: str) -> None:
-        command = [str(self.release / "bin/lynse"), "serve", "--host", HOST, "--port", str(port), *flags]
+        self.launch(port, "serve", "--host", HOST, "--port", str(port), *flags)
+
+    def launch(self, port: int, *arguments: str) -> None:
+        command = [str(self.release / "bin/lynse"), *arguments]
         self.running[port] = subprocess.Popen([*command, "--log-level", "error"], cwd=self.folder)
 
     def await_ready(self) -> None:
@@ -204,7 +211,7 @@ def mixed_ids(start: int, end: int) -> list[RowId]:
 
 
 class Workload:
-    """The writes that both fixtures receive."""
+    """The writes that every fixture receives."""
 
     def __init__(self, port: int, groups: int) -> None:
         self.port = port
@@ -246,21 +253,30 @@ class Workload:
 
 
 def lucene_commits(folder: Path) -> set[Path]:
-    return set(folder.glob("*/collections/*/segments_*"))
+    return set(folder.glob("**/collections/*/segments_*"))
 
 
-def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive: Path, **more: Any) -> None:
+def shard_node_state(name: str, port: int) -> Json:
+    linked = metric(port, "lynse_index_linked_rows")
+    require(linked >= 2 * 2_048, f"{name} does not have two HNSW graphs")
+    require(metric(port, "lynse_index_builds_total") == 0, f"{name} did not load its graphs from disk")
+    return {"port": port, "linked_rows": linked, "last_lsn": metric(port, "lynse_last_lsn")}
+
+
+def equal_node_state(name: str, port: int) -> Json:
+    members = metric(port, "lynse_host_members_running")
+    require(members > 0, f"{name} hosts no member")
+    return {"port": port, "members": members, "last_lsn_sum": metric(port, "lynse_member_last_lsn")}
+
+
+def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive: Path,
+           node_state: Callable[[str, int], Json] = shard_node_state, **more: Any) -> None:
     """Writes the rows that stay in the log, kills the servers and archives their directories."""
     folder = servers.folder
     commits = lucene_commits(folder)
     workload.write_unflushed_part()
     exchanges = workload.record()
-    nodes = {}
-    for name, port in ports.items():
-        linked = metric(port, "lynse_index_linked_rows")
-        require(linked >= 2 * 2_048, f"{name} does not have two HNSW graphs")
-        require(metric(port, "lynse_index_builds_total") == 0, f"{name} did not load its graphs from disk")
-        nodes[name] = {"port": port, "linked_rows": linked, "last_lsn": metric(port, "lynse_last_lsn")}
+    nodes = {name: node_state(name, port) for name, port in ports.items()}
     servers.kill()
     require(bool(commits) and commits == lucene_commits(folder), "the last writes were flushed; run the script again")
     expected = {"host": HOST, "nodes": nodes, "exchanges": exchanges, **more}
@@ -268,7 +284,7 @@ def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive:
     with zipfile.ZipFile(archive, "x", zipfile.ZIP_DEFLATED, compresslevel=9) as output:
         for path in sorted(folder.rglob("*")):
             # The coordinator's lock file identifies the machine that ran this script.
-            if path.name != "cache.json.lock":
+            if not path.name.endswith("cache.json.lock"):
                 output.write(path, path.relative_to(folder))
     print(f"{archive}: {archive.stat().st_size} bytes, {len(exchanges)} exchanges, {nodes}")
 
@@ -324,19 +340,69 @@ def make_cluster(servers: Servers, archive: Path) -> None:
     finish(servers, workload, SHARD_PORTS, archive, cluster_id=info()["cluster_id"])
 
 
+def make_equal_nodes(servers: Servers, archive: Path) -> None:
+    """Two groups of two members keep the archive small, and give the three nodes different sets of members."""
+    seeds = [f"{HOST}:{port + CLUSTER_PORT_OFFSET}" for port in EQUAL_NODE_PORTS.values()]
+    for name, port in EQUAL_NODE_PORTS.items():
+        (servers.folder / f"{name}.yaml").write_text(f"""\
+listen: "{HOST}:{port}"
+data_dir: "{name}"
+cluster:
+  node_id: "{name}"
+  roles: [meta, ingest, query]
+  seeds: {json.dumps(seeds)}
+  grpc_port: {port + CLUSTER_PORT_OFFSET}
+  zone: "zone-of-{name}"
+  groups: 2
+  replication_factor: 2
+""")
+    first = EQUAL_NODE_PORTS["node-1"]
+
+    def info() -> Json:
+        return call(first, "/cluster_info?tables=false")
+
+    def healthy() -> bool:
+        status = json.loads(send(first, "/api/v1/cluster/status"))["data"]
+        return status["status"] == "healthy" and not status["moves"] and not info()["degraded"]
+
+    def start() -> None:
+        for name, port in EQUAL_NODE_PORTS.items():
+            servers.launch(port, "server", "--config", f"{name}.yaml")
+        servers.await_ready()
+        wait_until("the cluster is healthy", healthy)
+
+    def graphs_built() -> bool:
+        """Counts files, because an equal node does not export the index metrics of its members."""
+        collections = {graph.parent for graph in servers.folder.glob("*/members/*/collections/*/*.vex")}
+        return len(collections) == 4 * len(workload.graphs)
+
+    workload = Workload(first, groups=2)
+    start()
+    workload.write_flushed_part()
+    wait_until("every member has its graphs", graphs_built)
+    servers.stop()
+    start()
+    require(graphs_built(), "a member lost a graph in the restart")
+    require(len(list(servers.folder.glob("*/metadata/*/sm/*.md5"))) >= 3, "a node has no Raft snapshot")
+    finish(servers, workload, EQUAL_NODE_PORTS, archive, equal_node_state,
+           cluster_id=info()["cluster_id"], topology=info()["topology"])
+
+
 def main() -> None:
-    if len(sys.argv) != 3:
+    makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes}
+    names = sys.argv[3:] or list(makers)
+    if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)
-    release, output = (Path(argument).resolve() for argument in sys.argv[1:])
+    release, output = (Path(argument).resolve() for argument in sys.argv[1:3])
     output.mkdir(parents=True, exist_ok=True)
-    for name, make in (("node.zip", make_node), ("cluster.zip", make_cluster)):
+    for name in names:
         if (output / name).exists():
             print(f"{output / name} exists and is kept")
             continue
         with tempfile.TemporaryDirectory() as folder:
             servers = Servers(release, Path(folder))
             try:
-                make(servers, output / name)
+                makers[name](servers, output / name)
             finally:
                 servers.kill()
 

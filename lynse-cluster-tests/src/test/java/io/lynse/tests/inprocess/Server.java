@@ -7,26 +7,37 @@ import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServeOptions;
 import io.lynse.http.auth.ApiKeys;
+import io.lynse.node.app.ServerMain;
 import io.lynse.shard.app.ShardNode;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringApplicationRunListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.function.ThrowingSupplier;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 
-/** A shard node or coordinator of the current build, running in this JVM. */
+/** A shard node, coordinator or equal node of the current build, running in this JVM. */
 public record Server(ConfigurableApplicationContext context, Api api) implements AutoCloseable {
 
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final String LOOPBACK = "127.0.0.1";
+
+    /** Equal nodes start concurrently, but Spring's setup of the logging is not thread-safe. */
+    private static final ReentrantLock LOGGING_SETUP = new ReentrantLock();
 
     public static Server node(Path directory) {
         return node(directory, LOOPBACK, FreePorts.find(1).getFirst());
@@ -96,6 +107,46 @@ public record Server(ConfigurableApplicationContext context, Api api) implements
                 Api.at(
                         context.getEnvironment()
                                 .getRequiredProperty("local.server.port", Integer.class)));
+    }
+
+    /**
+     * Runs {@code lynse server} with a YAML file that has a cluster block. Blocks until the node
+     * has joined its cluster. The data directory and the HTTP address override the file.
+     */
+    public static Server equalNode(Path config, Path directory, String host, int port) {
+        var started = new AtomicReference<ConfigurableApplicationContext>();
+        var listener =
+                new SpringApplicationRunListener() {
+                    @Override
+                    public void contextPrepared(ConfigurableApplicationContext context) {
+                        started.set(context);
+                        LOGGING_SETUP.unlock();
+                    }
+                };
+        List<String> arguments =
+                List.of(
+                        "--config=" + config,
+                        "--data-dir=" + directory,
+                        "--host=" + host,
+                        "--port=" + port);
+        ThrowingSupplier<Object> command =
+                () -> {
+                    // The public main method would exit the test JVM if the start failed.
+                    Method run = ServerMain.class.getDeclaredMethod("run", List.class, Map.class);
+                    run.setAccessible(true);
+                    return run.invoke(null, arguments, Map.of());
+                };
+        Object exitCode;
+        LOGGING_SETUP.lock();
+        try {
+            exitCode = SpringApplication.withHook(_ -> listener, command);
+        } finally {
+            if (LOGGING_SETUP.isHeldByCurrentThread()) LOGGING_SETUP.unlock();
+        }
+        if (!exitCode.equals(0)) {
+            throw new AssertionError("lynse server " + arguments + " exited with " + exitCode);
+        }
+        return new Server(Objects.requireNonNull(started.get()), api(host, port));
     }
 
     private static Api api(String host, int port) {

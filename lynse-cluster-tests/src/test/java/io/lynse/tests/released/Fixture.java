@@ -2,6 +2,7 @@ package io.lynse.tests.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
@@ -9,11 +10,15 @@ import io.lynse.tests.inprocess.Server;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,8 +34,11 @@ import java.util.function.Predicate;
  */
 record Fixture(Path root, JsonNode expected) {
 
-    /** The directories under {@code released/}, one for each format version. */
+    /** The format versions under {@code released/} that have a node and a cluster archive. */
     static final List<String> VERSIONS = List.of("v1");
+
+    /** The format versions that have an archive of equal nodes. */
+    static final List<String> EQUAL_NODE_VERSIONS = List.of("v2");
 
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
@@ -57,6 +65,22 @@ record Fixture(Path root, JsonNode expected) {
             }
         }
         return new Fixture(root, Api.JSON.readTree(root.resolve("expected.json")));
+    }
+
+    /**
+     * Binds a port on the fixture's address, so that concurrent runs of a test take turns. The
+     * operating system releases this lock if the JVM dies.
+     */
+    ServerSocket lock(int port) {
+        String host = expected.required("host").asString();
+        return await("another run of this test to release " + host + ":" + port)
+                .atMost(Duration.ofMinutes(20))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreException(BindException.class)
+                .until(
+                        () -> new ServerSocket(port, 1, InetAddress.getByName(host)),
+                        ServerSocket::isBound);
     }
 
     /**
@@ -101,8 +125,8 @@ record Fixture(Path root, JsonNode expected) {
         }
     }
 
-    private static void assertContains(
-            JsonNode actual, JsonNode expected, String request, String pointer) {
+    /** Verifies that a response contains the expected value. Objects may have additional keys. */
+    static void assertContains(JsonNode actual, JsonNode expected, String request, String pointer) {
         if (actual.equals(expected)) return;
         String location = pointer + " in the response to " + request;
         if (expected.isObject() && !expected.isEmpty()) {

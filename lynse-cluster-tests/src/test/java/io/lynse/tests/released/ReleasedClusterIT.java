@@ -15,8 +15,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +49,7 @@ class ReleasedClusterIT {
     void aClusterOpensFromItsDirectories(String version) throws IOException {
         Fixture fixture = Fixture.unpack(version, "cluster.zip", tempDir);
         String host = fixture.expected().required("host").asString();
-        try (ServerSocket _ = lock(host)) {
+        try (ServerSocket _ = fixture.lock(LOCK_PORT)) {
             try {
                 verify(fixture, host);
             } finally {
@@ -153,17 +151,5 @@ class ReleasedClusterIT {
                 .map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread))
                 .toList()
                 .forEach(CompletableFuture::join);
-    }
-
-    /** The operating system releases this lock if the JVM dies. */
-    private static ServerSocket lock(String host) {
-        return await("another run of this test to release " + host + ":" + LOCK_PORT)
-                .atMost(Duration.ofMinutes(20))
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
-                .ignoreException(BindException.class)
-                .until(
-                        () -> new ServerSocket(LOCK_PORT, 1, InetAddress.getByName(host)),
-                        ServerSocket::isBound);
     }
 }

@@ -9,6 +9,8 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.GeneratedMessage;
 
 import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.http.app.SettingsException;
+import io.lynse.node.config.NodeConfig;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Repository;
 
@@ -18,9 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.util.ClassUtils;
+import org.yaml.snakeyaml.Yaml;
 
 import picocli.CommandLine.Command;
 
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,13 +35,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Verifies the released interfaces that need no running server. {@link ReleasedNodeIT} and {@link
- * ReleasedClusterIT} verify routes and metrics. Classes are found by annotation or supertype, so
- * renaming them changes nothing here.
+ * Verifies the released interfaces that need no running server. {@link ReleasedNodeIT}, {@link
+ * ReleasedClusterIT} and {@link ReleasedEqualNodesIT} verify routes and metrics. Classes are found
+ * by annotation or supertype, so renaming them changes nothing here.
  */
 class ReleasedInterfacesTest {
 
@@ -79,7 +85,10 @@ class ReleasedInterfacesTest {
     void variablesAndConfigurationKeysSetTheSameFlags(@TempDir Path directory) throws IOException {
         var lines = new ArrayList<String>();
         for (Class<?> command : commands("lynse serve")) {
-            CommandInspector.sources(command, directory)
+            // The keys of lynse server are in a YAML file, which has its own list.
+            boolean readsYaml = command.getAnnotation(Command.class).name().equals("lynse server");
+            CommandInspector.sources(command, directory).stream()
+                    .filter(line -> !readsYaml || line.startsWith("$"))
                     .forEach(line -> lines.add(module(command) + ": " + line));
         }
         ReleasedNames.assertOffered("variables-and-keys.txt", lines);
@@ -149,6 +158,61 @@ class ReleasedInterfacesTest {
             return ClusterConfigFile.parse(Path.of("cluster.json"), document.toString());
         } catch (RuntimeException requiredKeyIsMissing) {
             return requiredKeyIsMissing;
+        }
+    }
+
+    /**
+     * Each line of the list has a key of {@code lynse server} and a value that is not its default.
+     * An unknown key fails the comparison with its variable, because only the file causes a
+     * warning.
+     */
+    @Test
+    void everyYamlKeyAndItsVariablesHaveAnEffect(@TempDir Path directory) throws IOException {
+        var values = new TreeMap<String, String>();
+        for (String line :
+                Files.readAllLines(ReleasedNames.DIRECTORY.resolve("interfaces/server-keys.txt"))) {
+            int separator = line.indexOf(": ");
+            values.put(line.substring(0, separator), line.substring(separator + 2));
+        }
+        assertThat(values).isNotEmpty();
+        Object complete = serverConfigOrError(directory, values, Map.of());
+        assertThat(complete).isInstanceOf(NodeConfig.class);
+
+        for (var entry : values.entrySet()) {
+            var others = new TreeMap<>(values);
+            others.remove(entry.getKey());
+            assertThat(serverConfigOrError(directory, others, Map.of()))
+                    .as("the configuration without %s", entry.getKey())
+                    .isNotEqualTo(complete);
+            for (String prefix : List.of("LYNSE_", "LYNXDB_")) {
+                String variable =
+                        prefix + entry.getKey().replace('.', '_').toUpperCase(Locale.ROOT);
+                String text = entry.getValue().replaceAll("[\\[\\] ]", "");
+                assertThat(serverConfigOrError(directory, others, Map.of(variable, text)))
+                        .as("the configuration with %s", variable)
+                        .isEqualTo(complete);
+            }
+        }
+    }
+
+    /** Writes dotted keys as nested sections, in YAML's flow style, and reads the file. */
+    private static Object serverConfigOrError(
+            Path directory, Map<String, String> values, Map<String, String> variables)
+            throws IOException {
+        ObjectNode document = Api.JSON.createObjectNode();
+        values.forEach(
+                (key, value) -> {
+                    JsonPointer path = JsonPointer.compile("/" + key.replace('.', '/'));
+                    document.withObject(path.head())
+                            .set(
+                                    path.last().getMatchingProperty(),
+                                    Api.JSON.valueToTree(new Yaml().load(value)));
+                });
+        Path file = Files.writeString(directory.resolve("config.yaml"), document.toString());
+        try {
+            return NodeConfig.read(file, variables, directory);
+        } catch (SettingsException invalid) {
+            return invalid;
         }
     }
 
