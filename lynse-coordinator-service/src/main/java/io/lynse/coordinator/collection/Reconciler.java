@@ -3,7 +3,7 @@ package io.lynse.coordinator.collection;
 import io.lynse.coordinator.collection.Reconciliation.Step;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.coordinator.metadata.MetadataRecovery;
+import io.lynse.coordinator.metadata.MetadataAdvice;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.OutgoingEntry;
@@ -96,7 +96,7 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                                                 + unknown
                                                 + " that the metadata does not know; the group was"
                                                 + " left unchanged: "
-                                                + MetadataRecovery.ROLLBACK_ADVICE));
+                                                + MetadataAdvice.of(authority.image()).rollback()));
             }
         }
     }

@@ -4,7 +4,7 @@ package io.lynse.coordinator.config;
  * A configuration or state problem that prevents startup. The operator sees only the message, so it
  * must name the file, the location and the expected value.
  */
-public final class ConfigException extends RuntimeException {
+public sealed class ConfigException extends RuntimeException permits MetadataRollbackException {
 
     private final String message;
 

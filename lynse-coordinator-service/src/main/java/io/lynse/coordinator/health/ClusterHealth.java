@@ -1,6 +1,6 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.coordinator.metadata.MetadataRecovery;
+import io.lynse.coordinator.metadata.MetadataAdvice;
 import io.lynse.coordinator.shardclient.ChecksumStatus;
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.metadata.ClusterImage;
@@ -126,7 +126,7 @@ public final class ClusterHealth {
                                     + " has collection "
                                     + largestId
                                     + ", which is unknown to the cluster metadata: "
-                                    + MetadataRecovery.ROLLBACK_ADVICE);
+                                    + MetadataAdvice.of(image).rollback());
                 }
             }
         }

@@ -43,20 +43,6 @@ public final class MetadataRecovery {
      */
     public static final String COMMAND = "bin/lynse metadata recover --from-cache";
 
-    /** The advice in messages about metadata that is older than the shard groups. */
-    public static final String ROLLBACK_ADVICE =
-            "the metadata owners were restored to an older state. Restore newer data directories,"
-                    + " or recreate the metadata from the newest coordinator cache with "
-                    + COMMAND;
-
-    /** The advice in messages when a majority of the owners has lost its data. */
-    public static final String LOST_QUORUM_ADVICE =
-            "Too few owners have the metadata to form a quorum: restore a lost data directory, or"
-                    + " stop the coordinators and recreate the metadata from the newest coordinator"
-                    + " cache with "
-                    + COMMAND
-                    + ", which lists any unmet preconditions";
-
     private final ClusterConfig cluster;
     private final List<NodeAddress> wanted;
     private final byte[] proposer;
@@ -88,15 +74,14 @@ public final class MetadataRecovery {
      *     which case running it again resumes
      */
     public void recover(ClusterImage cached, Deadline deadline) {
-        // Hosts delete the members that an image lacks, and a cache can predate a replica move.
+        // A cache can predate a replica move, and would then lack the members with current data.
         if (cached.topology() != null) {
             throw new ConfigException(
                     "cannot recover the metadata of cluster "
                             + cached.clusterId()
                             + ": recovery from a cache is not supported for a cluster of equal"
                             + " nodes. Start a quorum of the metadata owners with their original"
-                            + " data directories, not a backup: older metadata makes nodes delete"
-                            + " newer replicas");
+                            + " data directories, not a backup: older metadata lacks the newer replicas");
         }
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, query(cached));
         if (!plan.problems().isEmpty()) {

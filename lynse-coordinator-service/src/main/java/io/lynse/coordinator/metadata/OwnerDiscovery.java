@@ -2,6 +2,7 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
+import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.coordinator.config.HostLayout;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
@@ -182,7 +183,7 @@ public final class OwnerDiscovery {
                                 + survey.describe()
                                 + "; a majority of them must be running and able to reach each"
                                 + " other"
-                                + (layout != null
+                                + (layout != null || MetadataAdvice.of(nodes) == MetadataAdvice.EQUAL_NODES
                                         ? ""
                                         : ". If their data is permanently lost, recover from a"
                                                 + " coordinator's cache with "
@@ -222,7 +223,7 @@ public final class OwnerDiscovery {
         RollbackDetector.detect(cached, confirmed.image(), cache.path())
                 .ifPresent(
                         rollback -> {
-                            throw new ConfigException(rollback);
+                            throw new MetadataRollbackException(rollback);
                         });
     }
 

@@ -42,7 +42,7 @@ final class OwnerRepairPolicy {
      * @param addable the gRPC addresses of nodes that may become owners, in order of preference
      */
     static Diagnosis decide(
-            CommittedOwners current, Map<String, OwnerState> states, List<String> addable) {
+            CommittedOwners current, Map<String, OwnerState> states, List<String> addable, MetadataAdvice advice) {
         Map<OwnerState.Owner, OwnerCondition> conditions = new LinkedHashMap<>();
         for (OwnerState.Owner owner : current.owners()) {
             conditions.put(owner, OwnerCondition.of(owner, current, states));
@@ -50,7 +50,7 @@ final class OwnerRepairPolicy {
         var problems = new ArrayList<Problem>();
         conditions.forEach(
                 (owner, condition) ->
-                        describeProblem(owner, condition, current.isSingle())
+                        describeProblem(owner, condition, current.isSingle(), advice)
                                 .ifPresent(problems::add));
         boolean incomplete = current.owners().size() % 2 == 0;
         if (incomplete) {
@@ -71,7 +71,7 @@ final class OwnerRepairPolicy {
                                 "a majority of the metadata owners is not healthy: the metadata"
                                     + " cannot be changed, but known collections are still served"
                                         + (quorumLost
-                                                ? ". " + MetadataRecovery.LOST_QUORUM_ADVICE
+                                                ? ". " + advice.lostQuorum()
                                                 : "")));
             }
             return new Diagnosis(problems, null);
@@ -102,14 +102,13 @@ final class OwnerRepairPolicy {
     }
 
     private static Optional<Problem> describeProblem(
-            OwnerState.Owner owner, OwnerCondition condition, boolean single) {
+            OwnerState.Owner owner, OwnerCondition condition, boolean single, MetadataAdvice advice) {
         String subject =
                 "the metadata owner at " + owner.address() + " (node " + owner.node() + ") ";
         String lost =
                 single
                         ? ": this was the only copy of the metadata, and it is not recreated"
-                                + " automatically. Stop the coordinators and run "
-                                + MetadataRecovery.COMMAND
+                                + " automatically. " + advice.lostOnlyOwner()
                         : "";
         return switch (condition) {
             case OwnerCondition.Healthy _ -> Optional.empty();
@@ -121,8 +120,7 @@ final class OwnerRepairPolicy {
                                             + "does not respond: start it, or open that port"
                                             + (single
                                                     ? ""
-                                                    : "; if it is permanently lost, replace it with"
-                                                            + " bin/lynse cluster change-owners")));
+                                                    : "; " + advice.replaceOwner())));
             case OwnerCondition.RaftStopped _ ->
                     Optional.of(
                             new Problem(

@@ -230,8 +230,7 @@ public record QuorumHealth(
                             ProblemCode.METADATA_NOT_REPLICATED,
                             "the only metadata owner is "
                                     + owners.getFirst().address()
-                                    + ": failover is impossible while it is down; configure three"
-                                    + " owners"));
+                                    + ": failover is impossible while it is down; " + MetadataAdvice.of(addresses()).addOwners()));
         }
         return problems;
     }
@@ -258,7 +257,7 @@ public record QuorumHealth(
                 + owners.size()
                 + " owners are running and can reach each other"
                 + (hasLostMajority()
-                        ? ". " + MetadataRecovery.LOST_QUORUM_ADVICE
+                        ? ". " + MetadataAdvice.of(addresses()).lostQuorum()
                         : ": start the missing owners");
     }
 }

@@ -49,13 +49,7 @@ final class RollbackDetector {
                         + confirmed.metaEpoch()
                         + ", but this coordinator has seen version "
                         + known.metaEpoch()
-                        + ": their data was restored to an older state. Restore newer data"
-                        + " directories; or stop the coordinators and recreate the metadata from"
-                        + " this coordinator's cache "
-                        + cache
-                        + " with "
-                        + MetadataRecovery.COMMAND
-                        + ", which lists any unmet preconditions");
+                        + ": their data was restored to an older state. " + MetadataAdvice.of(known).restoreNewerData("this coordinator's cache " + cache));
     }
 
     /**
