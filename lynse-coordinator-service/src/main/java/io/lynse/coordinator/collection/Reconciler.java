@@ -2,8 +2,8 @@ package io.lynse.coordinator.collection;
 
 import io.lynse.coordinator.collection.Reconciliation.Step;
 import io.lynse.coordinator.lease.Leadership;
-import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.MetadataAdvice;
+import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.FailureReports;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.OutgoingEntry;

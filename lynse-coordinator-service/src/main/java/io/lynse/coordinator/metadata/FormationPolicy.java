@@ -205,7 +205,8 @@ final class FormationPolicy {
                 "no known node stores the metadata of cluster "
                         + clusterId
                         + ". Add a current meta node to cluster.seeds; or start the meta nodes with"
-                        + " their original data_dir (not a backup: older metadata lacks the" + " newer replicas); or form a new cluster with an empty data_dir on"
+                        + " their original data_dir (not a backup: older metadata lacks the"
+                        + " newer replicas); or form a new cluster with an empty data_dir on"
                         + " every node");
     }
 

@@ -40,8 +40,12 @@ public enum MetadataAdvice {
     String restoreNewerData(String cache) {
         return switch (this) {
             case SHARD_NODES ->
-                    "Restore newer data directories; or stop the coordinators and recreate the metadata from "
-                            + cache + " with " + MetadataRecovery.COMMAND + ", which lists any unmet preconditions";
+                    "Restore newer data directories; or stop the coordinators and recreate the"
+                        + " metadata from "
+                            + cache
+                            + " with "
+                            + MetadataRecovery.COMMAND
+                            + ", which lists any unmet preconditions";
             case EQUAL_NODES -> "Stop all nodes, and start each meta node with its newest data_dir";
         };
     }
@@ -51,8 +55,10 @@ public enum MetadataAdvice {
         return "Too few owners have the metadata to form a quorum"
                 + switch (this) {
                     case SHARD_NODES ->
-                            ": restore a lost data directory, or stop the coordinators and recreate the metadata from the newest coordinator cache with "
-                                    + MetadataRecovery.COMMAND + ", which lists any unmet preconditions";
+                            ": restore a lost data directory, or stop the coordinators and recreate"
+                                + " the metadata from the newest coordinator cache with "
+                                    + MetadataRecovery.COMMAND
+                                    + ", which lists any unmet preconditions";
                     case EQUAL_NODES -> ". " + ORIGINAL_DIRECTORIES;
                 };
     }
@@ -68,8 +74,11 @@ public enum MetadataAdvice {
     /** Returns the remedy if one of several owners does not return. */
     String replaceOwner() {
         return switch (this) {
-            case SHARD_NODES -> "if it is permanently lost, replace it with bin/lynse cluster change-owners";
-            case EQUAL_NODES -> "it is replaced automatically if the owners have a quorum and another node has the meta role";
+            case SHARD_NODES ->
+                    "if it is permanently lost, replace it with bin/lynse cluster change-owners";
+            case EQUAL_NODES ->
+                    "it is replaced automatically if the owners have a quorum and another node has"
+                        + " the meta role";
         };
     }
 
@@ -77,7 +86,9 @@ public enum MetadataAdvice {
     String addOwners() {
         return switch (this) {
             case SHARD_NODES -> "configure three owners";
-            case EQUAL_NODES -> "run at least three nodes with the meta role, and the cluster adds owners automatically";
+            case EQUAL_NODES ->
+                    "run at least three nodes with the meta role, and the cluster adds owners"
+                        + " automatically";
         };
     }
 }

@@ -81,7 +81,8 @@ public final class MetadataRecovery {
                             + cached.clusterId()
                             + ": recovery from a cache is not supported for a cluster of equal"
                             + " nodes. Start a quorum of the metadata owners with their original"
-                            + " data directories, not a backup: older metadata lacks the newer replicas");
+                            + " data directories, not a backup: older metadata lacks the newer"
+                            + " replicas");
         }
         RecoveryPolicy.Plan plan = RecoveryPolicy.decide(cached, wanted, query(cached));
         if (!plan.problems().isEmpty()) {

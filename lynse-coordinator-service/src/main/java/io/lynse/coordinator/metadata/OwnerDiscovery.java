@@ -2,8 +2,8 @@ package io.lynse.coordinator.metadata;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ConfigException;
-import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.coordinator.config.HostLayout;
+import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.coordinator.shardclient.OwnerClient;
 import io.lynse.coordinator.shardclient.OwnerState;
@@ -183,7 +183,9 @@ public final class OwnerDiscovery {
                                 + survey.describe()
                                 + "; a majority of them must be running and able to reach each"
                                 + " other"
-                                + (layout != null || MetadataAdvice.of(nodes) == MetadataAdvice.EQUAL_NODES
+                                + (layout != null
+                                                || MetadataAdvice.of(nodes)
+                                                        == MetadataAdvice.EQUAL_NODES
                                         ? ""
                                         : ". If their data is permanently lost, recover from a"
                                                 + " coordinator's cache with "

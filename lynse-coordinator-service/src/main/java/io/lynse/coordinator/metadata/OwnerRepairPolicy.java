@@ -42,7 +42,10 @@ final class OwnerRepairPolicy {
      * @param addable the gRPC addresses of nodes that may become owners, in order of preference
      */
     static Diagnosis decide(
-            CommittedOwners current, Map<String, OwnerState> states, List<String> addable, MetadataAdvice advice) {
+            CommittedOwners current,
+            Map<String, OwnerState> states,
+            List<String> addable,
+            MetadataAdvice advice) {
         Map<OwnerState.Owner, OwnerCondition> conditions = new LinkedHashMap<>();
         for (OwnerState.Owner owner : current.owners()) {
             conditions.put(owner, OwnerCondition.of(owner, current, states));
@@ -70,9 +73,7 @@ final class OwnerRepairPolicy {
                                 ProblemCode.METADATA_NO_QUORUM,
                                 "a majority of the metadata owners is not healthy: the metadata"
                                     + " cannot be changed, but known collections are still served"
-                                        + (quorumLost
-                                                ? ". " + advice.lostQuorum()
-                                                : "")));
+                                        + (quorumLost ? ". " + advice.lostQuorum() : "")));
             }
             return new Diagnosis(problems, null);
         }
@@ -102,13 +103,17 @@ final class OwnerRepairPolicy {
     }
 
     private static Optional<Problem> describeProblem(
-            OwnerState.Owner owner, OwnerCondition condition, boolean single, MetadataAdvice advice) {
+            OwnerState.Owner owner,
+            OwnerCondition condition,
+            boolean single,
+            MetadataAdvice advice) {
         String subject =
                 "the metadata owner at " + owner.address() + " (node " + owner.node() + ") ";
         String lost =
                 single
                         ? ": this was the only copy of the metadata, and it is not recreated"
-                                + " automatically. " + advice.lostOnlyOwner()
+                                + " automatically. "
+                                + advice.lostOnlyOwner()
                         : "";
         return switch (condition) {
             case OwnerCondition.Healthy _ -> Optional.empty();
@@ -118,9 +123,7 @@ final class OwnerRepairPolicy {
                                     ProblemCode.OWNER_UNRESPONSIVE,
                                     subject
                                             + "does not respond: start it, or open that port"
-                                            + (single
-                                                    ? ""
-                                                    : "; " + advice.replaceOwner())));
+                                            + (single ? "" : "; " + advice.replaceOwner())));
             case OwnerCondition.RaftStopped _ ->
                     Optional.of(
                             new Problem(

@@ -213,7 +213,8 @@ public final class OwnerSupervisor implements AutoCloseable {
                         ? OwnerRepairPolicy.decide(
                                 current,
                                 states,
-                                nodes.stream().map(NodeAddress::grpcAddress).toList(), MetadataAdvice.SHARD_NODES)
+                                nodes.stream().map(NodeAddress::grpcAddress).toList(),
+                                MetadataAdvice.SHARD_NODES)
                         : VoterPolicy.decide(
                                 current, states, topology, trackUnresponsive(current, states));
         status =

@@ -230,7 +230,8 @@ public record QuorumHealth(
                             ProblemCode.METADATA_NOT_REPLICATED,
                             "the only metadata owner is "
                                     + owners.getFirst().address()
-                                    + ": failover is impossible while it is down; " + MetadataAdvice.of(addresses()).addOwners()));
+                                    + ": failover is impossible while it is down; "
+                                    + MetadataAdvice.of(addresses()).addOwners()));
         }
         return problems;
     }

@@ -49,7 +49,9 @@ final class RollbackDetector {
                         + confirmed.metaEpoch()
                         + ", but this coordinator has seen version "
                         + known.metaEpoch()
-                        + ": their data was restored to an older state. " + MetadataAdvice.of(known).restoreNewerData("this coordinator's cache " + cache));
+                        + ": their data was restored to an older state. "
+                        + MetadataAdvice.of(known)
+                                .restoreNewerData("this coordinator's cache " + cache));
     }
 
     /**

@@ -67,7 +67,10 @@ final class VoterPolicy {
         List<Owner> spares = spares(current, states, eligible, staying);
         Diagnosis repair =
                 OwnerRepairPolicy.decide(
-                        current, states, spares.stream().map(Owner::address).toList(), MetadataAdvice.EQUAL_NODES);
+                        current,
+                        states,
+                        spares.stream().map(Owner::address).toList(),
+                        MetadataAdvice.EQUAL_NODES);
         if (repair.change() != null || !OwnerRepairPolicy.hasHealthyMajority(current, states)) {
             return repair;
         }

@@ -30,44 +30,92 @@ class MetadataAdviceTest {
 
     private static final String HOST = "grpc://a:9400";
     private static final ClusterImage IMAGE =
-            ClusterImage.initial("cluster", 16, 1, 1, List.of("a:9400"),
-                    List.of(new HostImage("a", new NodeId("a"), HOST, Set.of(HostRole.values()), "", false)));
+            ClusterImage.initial(
+                    "cluster",
+                    16,
+                    1,
+                    1,
+                    List.of("a:9400"),
+                    List.of(
+                            new HostImage(
+                                    "a",
+                                    new NodeId("a"),
+                                    HOST,
+                                    Set.of(HostRole.values()),
+                                    "",
+                                    false)));
 
     static List<Arguments> table() {
         ClusterImage newer = IMAGE.apply(new MetadataRecord.DatabaseCreated("db"));
         return List.of(
-                arguments("a rollback", RollbackDetector.detect(newer, IMAGE, Path.of("cache")).orElseThrow(), "newest data_dir"),
-                arguments("a request without a quorum", onlyOwner("wiped").noQuorumMessage(), "original data_dir"),
-                arguments("one owner", onlyOwner(null).problems().getFirst().message(), "meta role"),
+                arguments(
+                        "a rollback",
+                        RollbackDetector.detect(newer, IMAGE, Path.of("cache")).orElseThrow(),
+                        "newest data_dir"),
+                arguments(
+                        "a request without a quorum",
+                        onlyOwner("wiped").noQuorumMessage(),
+                        "original data_dir"),
+                arguments(
+                        "one owner", onlyOwner(null).problems().getFirst().message(), "meta role"),
                 arguments("the only voter is wiped", wipedVoters("a"), "original data_dir"),
                 arguments("all voters are wiped", wipedVoters("a", "b", "c"), "original data_dir"),
-                arguments("the voters do not respond", diagnose(Map.of(), "a", "b", "c"), "replaced automatically"));
+                arguments(
+                        "the voters do not respond",
+                        diagnose(Map.of(), "a", "b", "c"),
+                        "replaced automatically"));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("table")
     void equalNodesGetAdviceThatAppliesToThem(String when, String message, String remedy) {
-        assertThat(message).contains(remedy).doesNotContain(MetadataRecovery.COMMAND, "change-owners", "configure three");
+        assertThat(message)
+                .contains(remedy)
+                .doesNotContain(MetadataRecovery.COMMAND, "change-owners", "configure three");
     }
 
     private static QuorumHealth onlyOwner(@Nullable String error) {
-        var owner = new QuorumHealth.Owner(NodeAddress.parse(HOST), null, RaftRole.NONE, 0, 0, error, error != null);
+        var owner =
+                new QuorumHealth.Owner(
+                        NodeAddress.parse(HOST), null, RaftRole.NONE, 0, 0, error, error != null);
         return new QuorumHealth(List.of(owner), null);
     }
 
     private static String wipedVoters(String... names) {
         var states = new HashMap<String, OwnerState>();
         for (String name : names) {
-            states.put(name + ":9400",
-                    new OwnerState(new NodeId(name), null, null, RaftRole.NONE, List.of(), null, 0, 0, 0, false, null));
+            states.put(
+                    name + ":9400",
+                    new OwnerState(
+                            new NodeId(name),
+                            null,
+                            null,
+                            RaftRole.NONE,
+                            List.of(),
+                            null,
+                            0,
+                            0,
+                            0,
+                            false,
+                            null));
         }
         return diagnose(states, names);
     }
 
     private static String diagnose(Map<String, OwnerState> states, String... names) {
         List<OwnerState.Owner> voters =
-                List.of(names).stream().map(name -> new OwnerState.Owner(new NodeId(name), name + ":9400")).toList();
-        return VoterPolicy.decide(new CommittedOwners(new UUID(1, 1), voters), states, Objects.requireNonNull(IMAGE.topology()), Map.of())
-                .problems().stream().map(Problem::message).toList().toString();
+                List.of(names).stream()
+                        .map(name -> new OwnerState.Owner(new NodeId(name), name + ":9400"))
+                        .toList();
+        return VoterPolicy.decide(
+                        new CommittedOwners(new UUID(1, 1), voters),
+                        states,
+                        Objects.requireNonNull(IMAGE.topology()),
+                        Map.of())
+                .problems()
+                .stream()
+                .map(Problem::message)
+                .toList()
+                .toString();
     }
 }

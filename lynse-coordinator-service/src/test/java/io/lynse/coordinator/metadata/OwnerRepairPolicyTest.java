@@ -237,7 +237,10 @@ class OwnerRepairPolicyTest {
         var current = new CommittedOwners(GROUP, owners(owners));
         var diagnosis =
                 OwnerRepairPolicy.decide(
-                        current, parseStates(responding), List.of("host:3", "host:4", "host:1"), MetadataAdvice.SHARD_NODES);
+                        current,
+                        parseStates(responding),
+                        List.of("host:3", "host:4", "host:1"),
+                        MetadataAdvice.SHARD_NODES);
         OwnerChange change = diagnosis.change();
         if (wanted.isEmpty()) {
             assertThat(change).as(when).isNull();

@@ -113,7 +113,7 @@ class ClusterNode {
         return StartupInterrupter.runInterruptibly(
                 () -> {
                     HostBootstrap.register(bootstrap.self(), authority, Deadline.after(UNLIMITED));
-                    return new MemberReconciler(authority, host::reconcile);
+                    return new MemberReconciler(authority, host);
                 });
     }
 
@@ -130,9 +130,14 @@ class ClusterNode {
             @Qualifier("serviceInfo") ServiceInfo coordinator,
             HostBootstrap.Result bootstrap,
             MetadataAuthority authority,
-            MemberReconciler members) {
+            MemberReconciler members,
+            ReplicaHost host) {
         return new ClusterNodeInfo(
-                coordinator, bootstrap.self(), authority::image, members::hasReconciled);
+                coordinator,
+                bootstrap.self(),
+                authority::image,
+                members::notReadyReason,
+                host::deletionsSuspended);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -15,18 +16,21 @@ final class ClusterNodeInfo implements ServiceInfo {
     private final ServiceInfo coordinator;
     private final HostImage self;
     private final Supplier<ClusterImage> image;
-    private final BooleanSupplier reconciled;
+    private final Supplier<Optional<String>> notReadyReason;
+    private final BooleanSupplier deletionsSuspended;
     private volatile boolean stopping;
 
     ClusterNodeInfo(
             ServiceInfo coordinator,
             HostImage self,
             Supplier<ClusterImage> image,
-            BooleanSupplier reconciled) {
+            Supplier<Optional<String>> notReadyReason,
+            BooleanSupplier deletionsSuspended) {
         this.coordinator = coordinator;
         this.self = self;
         this.image = image;
-        this.reconciled = reconciled;
+        this.notReadyReason = notReadyReason;
+        this.deletionsSuspended = deletionsSuspended;
     }
 
     /** Fails the readiness check from now on, so that load balancers stop sending requests. */
@@ -46,16 +50,19 @@ final class ClusterNodeInfo implements ServiceInfo {
 
     @Override
     public boolean isDegraded() {
-        return !readiness().ready() || coordinator.isDegraded();
+        return !readiness().ready()
+                || deletionsSuspended.getAsBoolean()
+                || coordinator.isDegraded();
     }
 
     @Override
     public Readiness readiness() {
         if (stopping) return notReady("is stopping");
+        Optional<String> reason = notReadyReason.get();
+        if (reason.isPresent()) return notReady(reason.get());
         if (!isRegistered()) {
             return notReady("is not registered in the cluster; restart it to join again");
         }
-        if (!reconciled.getAsBoolean()) return notReady("has not created its replicas yet");
         return coordinator.readiness();
     }
 

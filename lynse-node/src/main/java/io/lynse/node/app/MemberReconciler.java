@@ -3,13 +3,15 @@ package io.lynse.node.app;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.model.Deadline;
+import io.lynse.shard.host.HostException;
+import io.lynse.shard.host.ReplicaHost;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /** Passes each new metadata image to the replica host, which creates and deletes its members. */
 final class MemberReconciler implements AutoCloseable {
@@ -22,14 +24,14 @@ final class MemberReconciler implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final MetadataAuthority authority;
-    private final Consumer<ClusterImage> host;
+    private final ReplicaHost host;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("lynse-member-reconciler").unstarted(this::run);
     private volatile boolean closed;
-    private volatile boolean reconciled;
+    private volatile @Nullable String notReadyReason = "has not created its replicas yet";
     private @Nullable String lastFailure;
 
-    MemberReconciler(MetadataAuthority authority, Consumer<ClusterImage> host) {
+    MemberReconciler(MetadataAuthority authority, ReplicaHost host) {
         this.authority = authority;
         this.host = host;
     }
@@ -39,14 +41,23 @@ final class MemberReconciler implements AutoCloseable {
      * later images in the background.
      */
     void start() {
-        host.accept(authority.image());
-        reconciled = true;
+        apply(authority.image());
         thread.start();
     }
 
-    /** Returns whether the host has applied at least one image. */
-    boolean hasReconciled() {
-        return reconciled;
+    /**
+     * Returns why the node must not serve clients, or empty if it can. The text appears on an
+     * unauthenticated route, so only the log names the clusters and the data directory.
+     */
+    Optional<String> notReadyReason() {
+        return Optional.ofNullable(notReadyReason);
+    }
+
+    private void apply(ClusterImage image) {
+        String rollback = authority.quorumHealth().rollback();
+        if (rollback != null) host.suspendDeletions(rollback);
+        host.reconcile(image);
+        notReadyReason = null;
     }
 
     private void run() {
@@ -60,8 +71,19 @@ final class MemberReconciler implements AutoCloseable {
 
     private void reconcile(ClusterImage image) {
         try {
-            host.accept(image);
+            apply(image);
             lastFailure = null;
+        } catch (HostException foreign) {
+            if (notReadyReason == null) {
+                log.atError()
+                        .addKeyValue("reason", foreign.getMessage())
+                        .log(
+                                "this node is not ready because it receives the metadata of another"
+                                    + " cluster");
+            }
+            notReadyReason =
+                    "receives the metadata of another cluster; check cluster.seeds, and see its"
+                        + " log";
         } catch (RuntimeException failure) {
             if (!failure.toString().equals(lastFailure)) {
                 log.atWarn()

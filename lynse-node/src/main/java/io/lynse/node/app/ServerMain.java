@@ -1,6 +1,7 @@
 package io.lynse.node.app;
 
 import io.lynse.coordinator.app.CoordinatorStartupFailure;
+import io.lynse.coordinator.config.MetadataRollbackException;
 import io.lynse.http.app.Env;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
@@ -11,6 +12,7 @@ import io.lynse.node.config.NodeConfig;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
 import io.lynse.shard.app.ShardMain;
 import io.lynse.shard.host.HostException;
+import io.lynse.shard.host.ReplicaHost;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -152,8 +154,22 @@ public final class ServerMain implements Callable<Integer> {
                 context ->
                         context.getBeanFactory()
                                 .registerSingleton("clusterNodeSettings", settings));
-        application.run();
+        try {
+            application.run();
+        } catch (RuntimeException failed) {
+            keepMembersAfterRollback(failed);
+            throw failed;
+        }
         return 0;
+    }
+
+    /** A later start can succeed, once the restored metadata has passed the cached version. */
+    private void keepMembersAfterRollback(RuntimeException failed) {
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof MetadataRollbackException rollback) {
+                ReplicaHost.suspendDeletions(serve.dataDir(), rollback.getMessage());
+            }
+        }
     }
 
     /**

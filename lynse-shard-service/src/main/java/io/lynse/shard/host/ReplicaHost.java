@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -264,6 +265,20 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         }
         changes.create().forEach(members::open);
         return changes.create();
+    }
+
+    /** Keeps all members until an operator removes the file {@code keep-members}. */
+    public void suspendDeletions(String reason) {
+        deletions.suspend(reason);
+    }
+
+    /** Suspends the deletions of a host that is not running. */
+    public static void suspendDeletions(Path dataDir, String reason) {
+        new DeletionGuard(dataDir).suspend(reason);
+    }
+
+    public boolean deletionsSuspended() {
+        return deletions.isSuspended();
     }
 
     @Override
