@@ -380,7 +380,7 @@ class LauncherIT {
         assertThat(none.code).isEqualTo(1);
         assertThat(none.err).contains("left no class archive", "start.log");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err)
-                .contains("prepare takes", SHARD, COORDINATOR);
+                .contains("prepare takes", SHARD, COORDINATOR, "lynse-node");
     }
 
     @Test
