@@ -1,23 +1,24 @@
 # Builds the image of one service. The context is the repository root. See docker/README.md.
-#   SERVICE        lynse-shard-service or lynse-coordinator-service
+#   SERVICE        lynse-shard-service, lynse-coordinator-service or lynse-node
 #   PREBUILT_JARS  empty: Maven builds the jars in the first stage. 1: the jars in */target are used.
 # This file works with BuildKit and with the classic builder.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 ARG MAVEN_IMAGE=maven:3.9-eclipse-temurin-25
 ARG PREBUILT_JARS=
+ARG SERVICE
 # The classic builder pulls the image of every stage, even an unused one. So prebuilt jars replace the image itself.
 ARG PREBUILT_IMAGE=${PREBUILT_JARS:+$BASE_IMAGE}
 
-# This stage does not depend on SERVICE, so both images share one Maven run.
+# This stage does not depend on SERVICE, so all images share one Maven run.
 FROM ${PREBUILT_IMAGE:-$MAVEN_IMAGE} AS jars
 ARG PREBUILT_JARS
 WORKDIR /src
 COPY . .
-# The antrun plugin only creates the class archives of bin/lynse. The last stage creates the image's own archive.
+# The antrun plugin only creates the class archives of bin/lynse. The service stage creates the image's own archive.
 RUN case "$PREBUILT_JARS" in \
       '') rm -rf lynse-*/target && \
           mvn -Dmaven.test.skip -Dmaven.antrun.skip \
-            -pl lynse-shard-service,lynse-coordinator-service,lynse-bench -am package ;; \
+            -pl lynse-shard-service,lynse-coordinator-service,lynse-node,lynse-bench -am package ;; \
       1) ls lynse-*/target/*-app.jar lynse-bench/target/lynse-bench.jar || \
           { echo 'PREBUILT_JARS=1 needs the jars. Run: mvn -DskipTests package' >&2; exit 1; } ;; \
       *) echo "PREBUILT_JARS must be 1 or empty, not $PREBUILT_JARS" >&2; exit 1 ;; \
@@ -31,7 +32,7 @@ RUN java -Djarmode=tools -jar /work/app.jar extract --layers --destination /work
 COPY --from=jars /src/lynse-bench/target/lynse-bench.jar /work/bench.jar
 RUN [ "$SERVICE" != lynse-shard-service ] || cp /work/bench.jar /work/layers/application/
 
-FROM ${BASE_IMAGE}
+FROM ${BASE_IMAGE} AS service
 # Health checks and the chart's hooks use wget, which the Temurin image does not include.
 RUN command -v wget >/dev/null || { apt-get update && apt-get install -y --no-install-recommends wget && rm -rf /var/lib/apt/lists/* /var/cache/apt/*; }
 ARG SERVICE
@@ -43,16 +44,19 @@ COPY --from=layers /work/layers/snapshot-dependencies/ ./
 COPY --from=layers /work/layers/application/ ./
 COPY docker/${SERVICE}.options ./jvm.options
 # Starts the service once to create a class data sharing (CDS) archive, which halves the startup time. The exit status
-# of this run is ignored. Unlike `bin/lynse prepare`, this run does not exercise a shard group member's code, because
-# the additional classes would make the image too large.
+# of this run is ignored. Unlike `bin/lynse prepare`, the shard image's run does not exercise a shard group member's code,
+# because the additional classes would make the image too large. An equal node forms a cluster of one.
 # The archive is valid only for the options that created it, and it extends the base JVM's archive. If no archive can be
 # created, the service starts without one.
-RUN set -- --role single; \
+RUN set -- --role single; port=0; \
     if [ "$SERVICE" = lynse-coordinator-service ]; then \
       echo '{"shard_groups": [{"name": "none", "primary": "http://127.0.0.1:1"}]}' >/tmp/cluster.json; \
       set -- --role coordinator --cluster-config /tmp/cluster.json --cluster-state /tmp/data --metadata-wait-secs 1; \
+    elif [ "$SERVICE" = lynse-node ]; then \
+      echo 'cluster: {node_id: training, roles: [meta, ingest, query], seeds: ["127.0.0.1:9400"], groups: 1}' >/tmp/config.yaml; \
+      set -- --config /tmp/config.yaml; port=3100; \
     fi; \
-    java @jvm.options -Xmx512m -Dlynse.warm-up=false -Dspring.context.exit=onRefresh -XX:ArchiveClassesAtExit=classes.jsa -jar app.jar --port 0 --data-dir /tmp/data "$@" >/tmp/start.log 2>&1; \
+    java @jvm.options -Xmx512m -Dlynse.warm-up=false -Dspring.context.exit=onRefresh -XX:ArchiveClassesAtExit=classes.jsa -jar app.jar --port "$port" --data-dir /tmp/data "$@" >/tmp/start.log 2>&1; \
     if [ -f classes.jsa ]; then printf '%s\n' -XX:SharedArchiveFile=/app/classes.jsa '-Xlog:cds*=off' '-Xlog:aot*=off' >>jvm.options; \
     else echo 'no class archive was created:'; tail -n 20 /tmp/start.log; fi; \
     rm -rf /tmp/*
@@ -61,11 +65,25 @@ RUN mkdir -p /data && chown 10001:10001 /data
 USER 10001:10001
 VOLUME /data
 
-# Sets only the values that must differ from the services' defaults in a container.
-ENV LYNSE_HOST=0.0.0.0 LYNSE_PORT=7637 LYNSE_DATA_DIR=/data LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
 # Heap and direct memory each default to a quarter of the container's memory. JDK_JAVA_OPTIONS overrides this.
+# The exec form makes the JVM process 1, so that it receives SIGTERM directly.
+ENTRYPOINT ["java", "@jvm.options", "-jar", "app.jar"]
+# The stages set only the values that must differ from the services' defaults in a container.
+ENV LYNSE_HOST=0.0.0.0 LYNSE_DATA_DIR=/data
+
+FROM service AS lynse-shard-service
+ENV LYNSE_PORT=7637 LYNSE_CLUSTER_STATE=/data/cluster_state.cache.json
 EXPOSE 7637 17637
 HEALTHCHECK --interval=5s --timeout=5s --start-period=120s --retries=6 \
   CMD own="127.0.0.1:${LYNSE_PORT}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
-# The exec form makes the JVM process 1, so that it receives SIGTERM directly.
-ENTRYPOINT ["java", "@jvm.options", "-jar", "app.jar"]
+
+FROM lynse-shard-service AS lynse-coordinator-service
+
+# LYNSE_PORT is not set, because it would override the port of `listen` in the YAML file.
+FROM service AS lynse-node
+EXPOSE 3100 9400
+# The start period is long, because a node opens its HTTP port only after it has joined the cluster.
+HEALTHCHECK --interval=5s --timeout=5s --start-period=600s --retries=6 \
+  CMD own="127.0.0.1:${LYNSE_PORT:-3100}/readyz"; wget -qO- "http://$own" >/dev/null 2>&1 || wget -qO- --no-check-certificate "https://$own" >/dev/null || exit 1
+
+FROM ${SERVICE}
