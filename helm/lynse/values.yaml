@@ -1,3 +1,7 @@
+# Layout of the cluster: `shards` (shard nodes and coordinators) or `equal-nodes` (one StatefulSet of `lynse server`
+# pods). `equal-nodes` uses `node`, and ignores `groups`, `cluster`, `shard` and `coordinator`. The layout cannot change
+# after installation.
+layout: shards
 # Overrides the chart name in resource names.
 nameOverride: ""
 # Overrides the full name that prefixes all resource names.
@@ -14,7 +18,7 @@ groups:
     replicas: 1
   - name: sg1
     replicas: 1
-# Environment variables for both services. Accepts the variables listed by `lynse serve --help` and `lynse serve --role
+# Environment variables for all Lynse pods. Accepts the variables listed by `lynse serve --help` and `lynse serve --role
 # coordinator --help`, and Spring properties in their `LYNSE_` form.
 settings: {}
 
@@ -33,10 +37,10 @@ cluster:
   databases: []
 
 auth:
-  # API key that clients send to the coordinators. If empty, the coordinators accept unauthenticated requests.
+  # API key that clients send to the coordinators or equal nodes. If empty, they accept unauthenticated requests.
   clientKey: ""
   # API key that coordinators and shard nodes send to shard nodes. If empty, the shard nodes accept unauthenticated
-  # requests.
+  # requests. Equal nodes send this key to each other, and use `clientKey` if it is empty.
   shardKey: ""
   # Additional client keys to accept during key rotation, separated by commas. With `existingSecret`, use the Secret's
   # `accepted-client-keys` entry. See docs/operations/keys.md.
@@ -169,6 +173,82 @@ coordinator:
   # Seconds from the start of termination to SIGKILL, including `preStopSeconds`.
   terminationGracePeriodSeconds: 60
 
+node:
+  image:
+    # Image repository for equal nodes. To build the image, see docker/README.md.
+    repository: lynse-node
+    # Image tag. If empty, the chart's `appVersion` is used.
+    tag: ""
+    # Image pull policy.
+    pullPolicy: IfNotPresent
+  # Number of equal nodes. Before you lower it, drain the pods with the highest ordinals. See
+  # docs/operations/kubernetes.md.
+  replicas: 3
+  # Number of pods, counted from ordinal 0, that form the cluster. It must not exceed `replicas`. Do not change it after
+  # installation.
+  seeds: 3
+  # Number of shard groups. Applies only at the first start.
+  groups: 12
+  # Members per shard group, including the primary. Applies only at the first start.
+  replicationFactor: 3
+  # HTTP port.
+  port: 3100
+  # Cluster port. It is part of every node's address, so do not change it after installation.
+  grpcPort: 9400
+  # Maximum JVM heap, such as `4g`. If empty, the heap is a quarter of the container's memory limit, and at least `1g`.
+  heap: ""
+  # Maximum JVM direct memory, used for small tables, filters and network buffers.
+  directMemory: 2g
+  # Additional JVM options.
+  javaOptions: ""
+  # CPU and memory for each node pod. In addition to the heap and direct memory, allow for request bodies, quantized
+  # vectors and the page cache. See docs/reference/limits.md.
+  resources:
+    requests:
+      cpu: 500m
+      memory: 2Gi
+    limits:
+      memory: 6Gi
+  persistence:
+    # Stores each node's data on a persistent volume. If false, a replaced pod starts empty.
+    enabled: true
+    # Storage class of the volumes. If empty, the cluster's default class is used.
+    storageClass: ""
+    # Access modes of the volumes.
+    accessModes: [ReadWriteOnce]
+    # Size of each volume.
+    size: 50Gi
+    # Annotations for the PersistentVolumeClaims.
+    annotations: {}
+  # StatefulSet update strategy. `RollingUpdate` replaces one pod at a time. `OnDelete` replaces a pod only when you
+  # delete it.
+  updateStrategy: RollingUpdate
+  # Pod anti-affinity between the nodes. `hard` requires different Kubernetes nodes, `soft` prefers them, and `none`
+  # sets no rule.
+  antiAffinity: soft
+  # Topology key for spreading the pods. If empty, no spread constraint is set.
+  spreadOver: topology.kubernetes.io/zone
+  # Affinity for node pods. If set, it replaces the rule from `antiAffinity`.
+  affinity: {}
+  # Node selector for node pods.
+  nodeSelector: {}
+  # Tolerations for node pods.
+  tolerations: []
+  # Priority class for node pods.
+  priorityClassName: ""
+  # Additional annotations for node pods.
+  podAnnotations: {}
+  # Additional labels for node pods.
+  podLabels: {}
+  # Startup probe limit, in seconds. A node opens its HTTP port only after it has joined the cluster. At the first
+  # start, that requires all seeds.
+  startupSeconds: 1800
+  # Seconds for which a terminating pod keeps serving, so that its removal from the Service can propagate.
+  preStopSeconds: 5
+  # Seconds from the start of termination to SIGKILL. After `preStopSeconds`, a pod delays its shutdown while the
+  # cluster is degraded. The delay ends 45 seconds before this limit, which leaves time for the handover.
+  terminationGracePeriodSeconds: 180
+
 service:
   # Type of the Service that clients use.
   type: ClusterIP
@@ -178,7 +258,7 @@ service:
   annotations: {}
 
 ingress:
-  # Creates an Ingress for the coordinators.
+  # Creates an Ingress for the Service.
   enabled: false
   # Ingress class. If empty, the cluster's default class is used.
   className: ""
@@ -217,16 +297,16 @@ containerSecurityContext:
     drop: [ALL]
 
 podDisruptionBudget:
-  # Creates PodDisruptionBudgets, so that a drain evicts at most one shard pod and one coordinator pod at a time.
+  # Creates PodDisruptionBudgets, so that a drain evicts at most one pod of each kind at a time.
   enabled: true
 
 networkPolicy:
   # Creates NetworkPolicies that allow only the traffic listed in docs/operations/ports.md.
   enabled: true
-  # NetworkPolicy peers that can connect to the coordinators. Include the Ingress controller and any load balancer
-  # sources. If empty, all sources are allowed.
+  # NetworkPolicy peers that can connect to the coordinators or equal nodes. Include the Ingress controller and any load
+  # balancer sources. If empty, all sources are allowed.
   clients: []
-  # NetworkPolicy peers that can scrape metrics from shard pods and coordinator pods.
+  # NetworkPolicy peers that can scrape metrics from the pods.
   scrapers:
     - namespaceSelector:
         matchLabels:
@@ -240,6 +320,11 @@ networkPolicy:
     # Additional NetworkPolicy ingress rules for coordinator pods.
     extraIngress: []
     # Additional NetworkPolicy egress rules for coordinator pods.
+    extraEgress: []
+  node:
+    # Additional NetworkPolicy ingress rules for equal nodes.
+    extraIngress: []
+    # Additional NetworkPolicy egress rules for equal nodes.
     extraEgress: []
 
 monitoring:

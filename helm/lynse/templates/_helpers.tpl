@@ -26,6 +26,19 @@ app.kubernetes.io/component: shard
 app.kubernetes.io/component: coordinator
 {{- end -}}
 
+{{- define "lynse.nodeLabels" -}}
+{{ include "lynse.selectorLabels" . }}
+app.kubernetes.io/component: node
+{{- end -}}
+
+{{- /* Non-empty in the equal-nodes layout. With --reuse-values, an older release has no `layout` value. */ -}}
+{{- define "lynse.hasEqualNodes" -}}{{ if eq (default "shards" .Values.layout) "equal-nodes" }}yes{{ end }}{{- end -}}
+
+{{- /* Labels of the pods that serve clients. */ -}}
+{{- define "lynse.apiLabels" -}}
+{{ include (ternary "lynse.coordinatorLabels" "lynse.nodeLabels" (empty (include "lynse.hasEqualNodes" .))) . }}
+{{- end -}}
+
 {{- define "lynse.labels" -}}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -134,9 +147,9 @@ number.
   "databases" .Values.cluster.databases "shard_groups" $groups "metadata_owners" $owners | toPrettyJson -}}
 {{- end -}}
 
-{{- /* Environment of both services. Arguments: root, service (values of shard or coordinator), minHeap. */ -}}
+{{- /* Environment of all services. Arguments: root, service (values of shard, coordinator or node), minHeap. */ -}}
 {{- define "lynse.settings" -}}
-{{- range $name, $value := merge (dict) .service.settings .root.Values.settings }}
+{{- range $name, $value := merge (dict) (default (dict) .service.settings) .root.Values.settings }}
 - name: {{ $name }}
   value: {{ include "lynse.text" $value }}
 {{- end }}
@@ -149,6 +162,55 @@ number.
 {{- define "lynse.text" -}}
 {{- if kindIs "float64" . }}{{ if eq . (floor .) }}{{ int64 . | toString | quote }}{{ else }}{{ toString . | quote }}{{ end }}
 {{- else }}{{ toString . | quote }}{{ end -}}
+{{- end -}}
+
+{{- /* Environment variables for the keys of a pod that serves clients and calls other nodes. */ -}}
+{{- define "lynse.keys" -}}
+{{- if include "lynse.hasClientKey" . }}
+- name: LYNSE_API_KEY
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "lynse.secret" . }}
+      key: {{ .Values.auth.clientKeyEntry }}
+- name: LYNSE_ACCEPTED_API_KEYS
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "lynse.secret" . }}
+      key: accepted-client-keys
+      optional: true
+{{- end }}
+{{- if include "lynse.hasShardKey" . }}
+- name: LYNSE_SHARD_API_KEY
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "lynse.secret" . }}
+      key: {{ .Values.auth.shardKeyEntry }}
+- name: LYNSE_ACCEPTED_SHARD_API_KEYS
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "lynse.secret" . }}
+      key: accepted-shard-keys
+      optional: true
+{{- end }}
+{{- end -}}
+
+{{- /* The volumeClaimTemplates of a StatefulSet. Arguments: persistence, labels. */ -}}
+{{- define "lynse.volumeClaims" -}}
+volumeClaimTemplates:
+  - metadata:
+      name: data
+      labels: {{- .labels | nindent 8 }}
+      {{- with .persistence.annotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      accessModes: {{- toYaml .persistence.accessModes | nindent 8 }}
+      {{- with .persistence.storageClass }}
+      storageClassName: {{ . }}
+      {{- end }}
+      resources:
+        requests:
+          storage: {{ .persistence.size }}
 {{- end -}}
 
 {{- define "lynse.image" -}}
@@ -238,10 +300,12 @@ readinessProbe:
 {{- end -}}
 
 {{- /*
-Spec of a pod that runs a script against the coordinators and exits. Arguments: root, name, script.
+Spec of a pod that runs a script against the Service and exits. Arguments: root, name, script.
 In the script, `ask PATH [JSON]` sends a request and prints the response.
 */ -}}
 {{- define "lynse.clientPod" -}}
+{{- $image := .root.Values.coordinator.image -}}
+{{- if include "lynse.hasEqualNodes" .root }}{{ $image = .root.Values.node.image }}{{ end -}}
 restartPolicy: Never
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
@@ -251,8 +315,8 @@ automountServiceAccountToken: false
 securityContext: {{- toYaml .root.Values.podSecurityContext | nindent 2 }}
 containers:
   - name: {{ .name }}
-    image: {{ include "lynse.image" (dict "root" .root "image" .root.Values.coordinator.image) }}
-    imagePullPolicy: {{ .root.Values.coordinator.image.pullPolicy }}
+    image: {{ include "lynse.image" (dict "root" .root "image" $image) }}
+    imagePullPolicy: {{ $image.pullPolicy }}
     securityContext: {{- toYaml .root.Values.containerSecurityContext | nindent 6 }}
     env:
       - name: URL

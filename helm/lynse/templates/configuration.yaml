@@ -1,3 +1,4 @@
+{{- if not (include "lynse.hasEqualNodes" .) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -9,6 +10,7 @@ metadata:
 data:
   cluster.json: |
     {{- include "lynse.clusterJson" . | nindent 4 }}
+{{- end }}
 {{- if and (not .Values.auth.existingSecret) (or .Values.auth.clientKey .Values.auth.shardKey) }}
 ---
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- if not (include "lynse.hasEqualNodes" .) }}
 {{- $full := include "lynse.fullname" . }}
 {{- $labels := include "lynse.coordinatorLabels" . }}
 apiVersion: apps/v1
@@ -66,32 +67,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            {{- if include "lynse.hasClientKey" . }}
-            - name: LYNSE_API_KEY
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "lynse.secret" . }}
-                  key: {{ .Values.auth.clientKeyEntry }}
-            - name: LYNSE_ACCEPTED_API_KEYS
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "lynse.secret" . }}
-                  key: accepted-client-keys
-                  optional: true
-            {{- end }}
-            {{- if include "lynse.hasShardKey" . }}
-            - name: LYNSE_SHARD_API_KEY
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "lynse.secret" . }}
-                  key: {{ .Values.auth.shardKeyEntry }}
-            - name: LYNSE_ACCEPTED_SHARD_API_KEYS
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "lynse.secret" . }}
-                  key: accepted-shard-keys
-                  optional: true
-            {{- end }}
+            {{- with include "lynse.keys" . | trim }}{{ . | nindent 12 }}{{ end }}
             {{- include "lynse.settings" (dict "root" . "service" .Values.coordinator "minHeap" "512m") | trim | nindent 12 }}
           ports:
             - name: http
@@ -120,3 +96,4 @@ spec:
           emptyDir: {}
         - name: tmp
           emptyDir: {}
+{{- end }}

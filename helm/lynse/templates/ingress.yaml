@@ -6,7 +6,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "lynse.labels" . | nindent 4 }}
-    {{- include "lynse.coordinatorLabels" . | nindent 4 }}
+    {{- include "lynse.apiLabels" . | nindent 4 }}
   {{- with .Values.ingress.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}

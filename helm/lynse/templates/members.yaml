@@ -36,6 +36,7 @@ settle {{ $group.name }}
 {{- range $ordinal := until (int (add1 $group.replicas)) }} {{ include "lynse.nodeUri" (dict "root" $ "node" (printf "%s-%d" $group.name $ordinal)) }}{{ end }}
 {{- end }}
 {{- end -}}
+{{- if not (include "lynse.hasEqualNodes" .) }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -51,3 +52,4 @@ metadata:
 spec:
   activeDeadlineSeconds: {{ .Values.shard.startupSeconds }}
   {{- include "lynse.clientPod" (dict "root" . "name" "members" "script" (include "lynse.settleMembers" .)) | nindent 2 }}
+{{- end }}

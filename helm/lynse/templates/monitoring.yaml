@@ -1,7 +1,7 @@
 {{- $full := include "lynse.fullname" . }}
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
-{{- range $component := list "shard" "coordinator" }}
+{{- range $component := ternary (list "shard" "coordinator") (list "node") (empty (include "lynse.hasEqualNodes" $)) }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -17,6 +17,10 @@ metadata:
 spec:
   selector:
     matchLabels: {{- include (printf "lynse.%sLabels" $component) $ | nindent 6 }}
+      {{- if eq $component "node" }}
+      # Both Services select the same pods. This label prevents a second scrape of each pod.
+      lynse.io/headless: "true"
+      {{- end }}
   namespaceSelector:
     matchNames: [{{ $.Release.Namespace }}]
   endpoints:
@@ -34,7 +38,7 @@ spec:
       relabelings:
         # Alerts and dashboards select on these job names.
         - targetLabel: job
-          replacement: lynse-{{ $component }}
+          replacement: lynse-{{ ternary "shard" "coordinator" $isShard }}
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
         - targetLabel: release

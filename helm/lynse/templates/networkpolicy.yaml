@@ -1,4 +1,48 @@
-{{- if .Values.networkPolicy.enabled }}
+{{- if and .Values.networkPolicy.enabled (include "lynse.hasEqualNodes" .) }}
+{{- $node := include "lynse.nodeLabels" . }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "lynse.fullname" . }}-nodes
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "lynse.labels" . | nindent 4 }}
+    {{- $node | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- $node | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    # From clients, scrapers, the chart's test, and other nodes that forward requests to the leader.
+    - ports:
+        - {port: {{ .Values.node.port }}, protocol: TCP}
+      {{- with .Values.networkPolicy.clients }}
+      from:
+        - podSelector:
+            matchLabels: {{- include "lynse.selectorLabels" $ | nindent 14 }}
+        {{- toYaml (concat . $.Values.networkPolicy.scrapers) | nindent 8 }}
+      {{- end }}
+    # From other nodes: joining, data, replication, snapshot transfer and Raft.
+    - from:
+        - podSelector:
+            matchLabels: {{- $node | nindent 14 }}
+      ports:
+        - {port: {{ .Values.node.grpcPort }}, protocol: TCP}
+    {{- with (.Values.networkPolicy.node).extraIngress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  egress:
+    - to:
+        - podSelector:
+            matchLabels: {{- $node | nindent 14 }}
+      ports:
+        - {port: {{ .Values.node.port }}, protocol: TCP}
+        - {port: {{ .Values.node.grpcPort }}, protocol: TCP}
+    {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with (.Values.networkPolicy.node).extraEgress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- else if .Values.networkPolicy.enabled }}
 {{- $shard := include "lynse.shardLabels" . }}
 {{- $coordinator := include "lynse.coordinatorLabels" . }}
 {{- $grpc := include "lynse.grpcPort" . }}

@@ -1,3 +1,4 @@
+{{- if not (include "lynse.hasEqualNodes" .) }}
 {{- $full := include "lynse.fullname" . }}
 {{- range $group := .Values.groups }}
 {{- $labels := printf "%s\nlynse.io/shard-group: %s" (include "lynse.shardLabels" $) $group.name }}
@@ -83,20 +84,7 @@ spec:
           emptyDir: {}
         {{- end }}
   {{- if $.Values.shard.persistence.enabled }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-        labels: {{- $labels | nindent 10 }}
-        {{- with $.Values.shard.persistence.annotations }}
-        annotations: {{- toYaml . | nindent 10 }}
-        {{- end }}
-      spec:
-        accessModes: {{- toYaml $.Values.shard.persistence.accessModes | nindent 10 }}
-        {{- with $.Values.shard.persistence.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ $.Values.shard.persistence.size }}
+  {{- include "lynse.volumeClaims" (dict "persistence" $.Values.shard.persistence "labels" $labels) | nindent 2 }}
   {{- end }}
+{{- end }}
 {{- end }}

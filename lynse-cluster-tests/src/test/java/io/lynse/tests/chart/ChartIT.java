@@ -86,6 +86,11 @@ class ChartIT {
         return Helm.valuesFiles().stream();
     }
 
+    /** {@link EqualNodesChartIT} has the corresponding tests for the other layout. */
+    static Stream<Path> shardLayoutValues() {
+        return values().filter(values -> !values.equals(EqualNodesChartIT.VALUES));
+    }
+
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("renderings")
     void lintFindsNothing(Helm helm, Path values) throws IOException {
@@ -331,7 +336,7 @@ class ChartIT {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("values")
+    @MethodSource("shardLayoutValues")
     void everyVariableIsASettingOfItsService(Path values) throws IOException {
         for (JsonNode workload : render(values).workloads()) {
             boolean isShard = workload.at("/kind").asText().equals("StatefulSet");
@@ -392,7 +397,7 @@ class ChartIT {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("values")
+    @MethodSource("shardLayoutValues")
     void clusterConfigListsExactlyTheShardPods(Path values) throws IOException {
         Manifests chart = render(values);
         ClusterConfig cluster = cluster(chart);
@@ -431,7 +436,7 @@ class ChartIT {
 
     /** The upgrade hook adds the listed pods to the cluster and removes all others. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("values")
+    @MethodSource("shardLayoutValues")
     void upgradeHookRegistersEveryPod(Path values) throws IOException {
         Manifests chart = render(values);
         ClusterConfig cluster = cluster(chart);
@@ -576,6 +581,11 @@ class ChartIT {
             delimiter = '|',
             textBlock =
                     """
+                    layout=equal                                          | layout
+                    node.nonsense=1                                       | nonsense
+                    node.replicationFactor=10                             | replicationFactor
+                    layout=equal-nodes,node.replicas=2                    | is below node.seeds
+                    layout=equal-nodes,node.port=9400                     | must differ
                     nonsense=1                                            | nonsense
                     shard.nonsense=1                                      | nonsense
                     coordinator.replicas=0                                | replicas
@@ -688,7 +698,7 @@ class ChartIT {
                 .asInt();
     }
 
-    private static Map<String, String> variables(JsonNode container) {
+    static Map<String, String> variables(JsonNode container) {
         var variables = new LinkedHashMap<String, String>();
         container
                 .at("/env")

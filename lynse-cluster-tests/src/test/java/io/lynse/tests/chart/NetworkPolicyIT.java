@@ -128,6 +128,32 @@ class NetworkPolicyIT {
                 .isEqualTo(render("defaults.yaml").ofKind("NetworkPolicy").toList());
     }
 
+    @ParameterizedTest(name = "{0} -> {1}:{2} {3}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    client     | equal node | 3100  | true
+                    hook       | equal node | 3100  | true
+                    Prometheus | equal node | 3100  | true
+                    equal node | equal node | 3100  | true
+                    equal node | equal node | 9400  | true
+                    equal node | DNS        | 53    | true
+                    mesh       | equal node | 15008 | true
+                    equal node | mesh       | 15012 | true
+                    client     | equal node | 9400  | false
+                    hook       | equal node | 9400  | false
+                    Prometheus | equal node | 9400  | false
+                    stranger   | equal node | 3100  | false
+                    equal node | stranger   | 443   | false
+                    """)
+    void equalNodesAllowOnlyDocumentedFlows(String from, String to, int port, boolean passes)
+            throws IOException {
+        Manifests chart = render("equal-nodes.yaml");
+        assertThat(passes(chart, endpoint(chart, from), endpoint(chart, to), port))
+                .isEqualTo(passes);
+    }
+
     private static Manifests render(String values) throws IOException {
         return Helm.installed().getLast().render(Helm.CHART.resolve("ci").resolve(values));
     }
@@ -140,7 +166,7 @@ class NetworkPolicyIT {
                                     .findFirst()
                                     .orElseThrow()
                                     .at("/spec/template"));
-            case "shard node" ->
+            case "shard node", "equal node" ->
                     Endpoint.pod(
                             chart.ofKind("StatefulSet")
                                     .findFirst()

@@ -3,22 +3,14 @@ package io.lynse.tests.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Kubernetes cannot reliably create the pods of a StatefulSet whose name has more than 52
@@ -60,35 +52,13 @@ class StatefulSetNameIT {
 
     @Test
     void anExistingStatefulSetKeepsItsLongName() throws IOException {
-        HttpServer apiServer = apiServerWith(TOO_LONG);
-        try {
-            Path kubeconfig =
-                    Files.writeString(
-                            directory.resolve("kubeconfig"),
-                            """
-                            apiVersion: v1
-                            kind: Config
-                            current-context: mock
-                            contexts: [{name: mock, context: {cluster: mock}}]
-                            clusters: [{name: mock, cluster: {server: 'http://127.0.0.1:%d'}}]
-                            """
-                                    .formatted(apiServer.getAddress().getPort()));
-            assertThat(
-                            kubeconfig.toFile().setReadable(false, false)
-                                    && kubeconfig.toFile().setReadable(true))
-                    .as("Helm prints a warning if others can read the file")
-                    .isTrue();
+        try (var apiServer =
+                new MockApiServer(
+                        "/apis/apps/v1/namespaces/space/statefulsets/" + TOO_LONG,
+                        "{\"apiVersion\": \"apps/v1\", \"kind\": \"StatefulSet\"}",
+                        directory)) {
             for (Helm helm : Helm.installed()) {
-                Manifests chart =
-                        helm.render(
-                                VALUES,
-                                "--dry-run=server",
-                                "--kubeconfig",
-                                kubeconfig.toString(),
-                                "--disable-openapi-validation",
-                                "--take-ownership",
-                                "--set",
-                                "podDisruptionBudget.enabled=false,networkPolicy.enabled=false");
+                Manifests chart = helm.render(VALUES, apiServer.helmArguments());
                 assertThat(names(chart))
                         .as("%s", helm)
                         .containsExactly(LONGEST_UNCHANGED, TOO_LONG);
@@ -96,8 +66,6 @@ class StatefulSetNameIT {
                         .contains(TOO_LONG + "-0.")
                         .doesNotContain(SHORTENED);
             }
-        } finally {
-            apiServer.stop(0);
         }
     }
 
@@ -140,68 +108,5 @@ class StatefulSetNameIT {
 
     private static List<String> names(Manifests chart) {
         return chart.ofKind("StatefulSet").map(Manifests::name).toList();
-    }
-
-    /**
-     * Starts a mock that serves the discovery documents of a Kubernetes API server, and one
-     * StatefulSet.
-     */
-    private static HttpServer apiServerWith(String statefulSet) throws IOException {
-        Map<String, String> bodies =
-                Map.of(
-                        "/version",
-                        "{\"major\": \"1\", \"minor\": \"30\", \"gitVersion\": \"v1.30.0\"}",
-                        "/api",
-                        "{\"kind\": \"APIVersions\", \"versions\": [\"v1\"]}",
-                        "/api/v1",
-                        resourceList("v1", "ConfigMap", "Pod", "Service", "ServiceAccount"),
-                        "/apis",
-                        """
-                        {"kind": "APIGroupList",
-                         "groups": [{"name": "apps", "versions": [{"groupVersion": "apps/v1", "version": "v1"}]}]}\
-                        """,
-                        "/apis/apps/v1",
-                        resourceList("apps/v1", "Deployment", "StatefulSet"),
-                        "/apis/apps/v1/namespaces/space/statefulsets/" + statefulSet,
-                        "{\"apiVersion\": \"apps/v1\", \"kind\": \"StatefulSet\"}");
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    try (exchange) {
-                        String body = bodies.get(exchange.getRequestURI().getPath());
-                        exchange.getResponseHeaders().set("Content-Type", "application/json");
-                        exchange.sendResponseHeaders(body == null ? 404 : 200, 0);
-                        if (body != null) {
-                            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
-                        }
-                    }
-                });
-        server.start();
-        return server;
-    }
-
-    private static String resourceList(String groupVersion, String... kinds) throws IOException {
-        var resources =
-                Stream.of(kinds)
-                        .map(
-                                kind ->
-                                        Map.of(
-                                                "name",
-                                                kind.toLowerCase(Locale.ROOT) + "s",
-                                                "kind",
-                                                kind,
-                                                "namespaced",
-                                                true));
-        return new ObjectMapper()
-                .writeValueAsString(
-                        Map.of(
-                                "kind",
-                                "APIResourceList",
-                                "groupVersion",
-                                groupVersion,
-                                "resources",
-                                resources.toList()));
     }
 }
