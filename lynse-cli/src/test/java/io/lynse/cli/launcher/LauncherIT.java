@@ -309,7 +309,7 @@ class LauncherIT {
             Files.setLastModifiedTime(
                     archive,
                     FileTime.fromMillis(
-                            Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000 * seconds));
+                            Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000L * seconds));
             RunResult other = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
             assertThat(other.out)
                     .containsSubsequence("-jar", jar(SHARD).toString())

@@ -35,7 +35,8 @@ class EqualNodesChartIT {
         Manifests chart = render();
         assertThat(chart.workloads()).containsExactly(statefulSet(chart));
         assertThat(statefulSet(chart).at("/spec/replicas").asInt()).isEqualTo(5);
-        assertThat(statefulSet(chart).at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(statefulSet(chart).at("/spec/podManagementPolicy").asText())
+                .isEqualTo("Parallel");
         assertThat(chart.pods())
                 .extracting(pod -> pod.at("/spec/containers/0/image").asText())
                 .as("the nodes and the test pod")
@@ -48,7 +49,8 @@ class EqualNodesChartIT {
         Map<String, String> environment = ChartIT.variables(container(render()));
         // As the kubelet does.
         environment.put("LYNSE_CLUSTER_NODE_ID", "release-lynse-node-4");
-        environment.replaceAll((_, value) -> value.replace("$(LYNSE_CLUSTER_NODE_ID)", "release-lynse-node-4"));
+        environment.replaceAll(
+                (_, value) -> value.replace("$(LYNSE_CLUSTER_NODE_ID)", "release-lynse-node-4"));
         assertThat(NodeConfig.read(null, environment, directory).cluster())
                 .isEqualTo(
                         new ClusterBlock(
@@ -69,17 +71,23 @@ class EqualNodesChartIT {
     void scalingChangesNeitherTheSeedsNorAnyPod() throws IOException {
         JsonNode scaled = statefulSet(render("--set", "node.replicas=8"));
         assertThat(scaled.at("/spec/replicas").asInt()).isEqualTo(8);
-        assertThat(scaled.at("/spec/template")).isEqualTo(statefulSet(render()).at("/spec/template"));
+        assertThat(scaled.at("/spec/template"))
+                .isEqualTo(statefulSet(render()).at("/spec/template"));
     }
 
     @Test
     void nodesGetBothKeysAndTheSharedSettings() throws IOException {
         JsonNode container = container(render());
         assertThat(
-                        container.at("/env").valueStream()
-                                .collect(Collectors.toMap(
-                                        variable -> variable.at("/name").asText(),
-                                        variable -> variable.at("/valueFrom/secretKeyRef/key").asText())))
+                        container
+                                .at("/env")
+                                .valueStream()
+                                .collect(
+                                        Collectors.toMap(
+                                                variable -> variable.at("/name").asText(),
+                                                variable ->
+                                                        variable.at("/valueFrom/secretKeyRef/key")
+                                                                .asText())))
                 .containsEntry("LYNSE_API_KEY", "client-key")
                 .containsEntry("LYNSE_SHARD_API_KEY", "shard-key");
         assertThat(ChartIT.variables(container)).containsEntry("LYNSE_LOG_LEVEL", "warn");
@@ -91,17 +99,23 @@ class EqualNodesChartIT {
         JsonNode monitor = chart.named("ServiceMonitor", "release-lynse-node");
         assertThat(chart.ofKind("ServiceMonitor")).hasSize(1);
         assertThat(chart.ofKind("Service"))
-                .filteredOn(service -> Manifests.matches(monitor.at("/spec/selector/matchLabels"), service))
+                .filteredOn(
+                        service ->
+                                Manifests.matches(
+                                        monitor.at("/spec/selector/matchLabels"), service))
                 .extracting(Manifests::name)
                 .containsExactly("release-lynse-nodes");
         assertThat(monitor.at("/spec/endpoints/0/authorization/credentials/key").asText())
                 .isEqualTo("client-key");
     }
 
-    /** The fake node is degraded for two requests. A grace period of 45 s leaves no time to wait. */
+    /**
+     * The fake node is degraded for two requests. A grace period of 45 s leaves no time to wait.
+     */
     @ParameterizedTest(name = "grace period {0} s")
     @CsvSource({"180, 3", "45, 0"})
-    void aTerminatingPodWaitsWhileTheClusterIsDegraded(int graceSeconds, int expectedRequests) throws Exception {
+    void aTerminatingPodWaitsWhileTheClusterIsDegraded(int graceSeconds, int expectedRequests)
+            throws Exception {
         JsonNode hook =
                 container(render("--set", "node.terminationGracePeriodSeconds=" + graceSeconds))
                         .at("/lifecycle/preStop/exec");
@@ -128,16 +142,19 @@ class EqualNodesChartIT {
         "equal-nodes, release-lynse-nodes, release, true",
         "shards, release-lynse-nodes, another-release, true"
     })
-    void anUpgradeCannotChangeTheLayout(String layout, String service, String owner, boolean accepted)
-            throws IOException {
+    void anUpgradeCannotChangeTheLayout(
+            String layout, String service, String owner, boolean accepted) throws IOException {
         Path values = Files.writeString(directory.resolve("values.yaml"), "layout: " + layout);
         String object =
                 """
                 {"apiVersion": "v1", "kind": "Service", "metadata": {"labels": {"app.kubernetes.io/instance": "%s"}}}
                 """
                         .formatted(owner);
-        try (var apiServer = new MockApiServer("/api/v1/namespaces/space/services/" + service, object, directory)) {
-            Helm.Result result = Helm.installed().getLast().template(values, apiServer.helmArguments());
+        try (var apiServer =
+                new MockApiServer(
+                        "/api/v1/namespaces/space/services/" + service, object, directory)) {
+            Helm.Result result =
+                    Helm.installed().getLast().template(values, apiServer.helmArguments());
             assertThat(result.ok()).as(result.text()).isEqualTo(accepted);
             if (!accepted) assertThat(result.text()).contains("cannot change its layout");
         }

@@ -34,7 +34,9 @@ final class MockApiServer implements AutoCloseable {
                         clusters: [{name: mock, cluster: {server: 'http://127.0.0.1:%d'}}]
                         """
                                 .formatted(server.getAddress().getPort()));
-        assertThat(kubeconfig.toFile().setReadable(false, false) && kubeconfig.toFile().setReadable(true))
+        assertThat(
+                        kubeconfig.toFile().setReadable(false, false)
+                                && kubeconfig.toFile().setReadable(true))
                 .as("Helm prints a warning if others can read the file")
                 .isTrue();
     }

@@ -28,7 +28,8 @@ class EqualNodesComposeFileTest {
     private final JsonNode compose;
 
     EqualNodesComposeFileTest() throws IOException {
-        Object file = new Yaml().load(Files.readString(ROOT.resolve("docker-compose.equal-nodes.yml")));
+        Object file =
+                new Yaml().load(Files.readString(ROOT.resolve("docker-compose.equal-nodes.yml")));
         compose = new ObjectMapper().valueToTree(file);
     }
 
@@ -58,7 +59,9 @@ class EqualNodesComposeFileTest {
         assertThat(NODES)
                 .extracting(node -> service(node).at("/build/args/SERVICE").asText())
                 .containsExactlyInAnyOrder("lynse-node", "", "");
-        assertThat(NODES).extracting(node -> service(node).at("/pull_policy").asText()).containsOnly("never");
+        assertThat(NODES)
+                .extracting(node -> service(node).at("/pull_policy").asText())
+                .containsOnly("never");
         assertThat(Files.readAllLines(ROOT.resolve(".dockerignore")))
                 .contains("!lynse-node/target/lynse-node-app.jar", "!docker/lynse-node.options");
     }
@@ -71,8 +74,13 @@ class EqualNodesComposeFileTest {
         assertThat(settings).contains("proxy_buffering off;");
         assertThat(nginx.at("/ports/0").asText()).startsWith("127.0.0.1:");
         for (String node : NODES) {
-            assertThat(settings).contains("server %s:%s;".formatted(node, config(node).flagDefaults().get("port")));
-            assertThat(nginx.at("/depends_on").has(node)).as("nginx resolves %s at startup", node).isTrue();
+            assertThat(settings)
+                    .contains(
+                            "server %s:%s;"
+                                    .formatted(node, config(node).flagDefaults().get("port")));
+            assertThat(nginx.at("/depends_on").has(node))
+                    .as("nginx resolves %s at startup", node)
+                    .isTrue();
         }
     }
 
@@ -82,7 +90,10 @@ class EqualNodesComposeFileTest {
 
     private NodeConfig config(String node) {
         var environment = new HashMap<String, String>();
-        service(node).path("environment").forEachEntry((name, value) -> environment.put(name, value.asText()));
-        return NodeConfig.read(ROOT.resolve(compose.at("/secrets/config.yaml/file").asText()), environment, ROOT);
+        service(node)
+                .path("environment")
+                .forEachEntry((name, value) -> environment.put(name, value.asText()));
+        return NodeConfig.read(
+                ROOT.resolve(compose.at("/secrets/config.yaml/file").asText()), environment, ROOT);
     }
 }
