@@ -52,7 +52,9 @@ final class WriteAdmission {
         String advice =
                 unresponsive.isEmpty()
                         ? "retry when a replica has caught up"
-                        : "start the nodes of " + String.join(", ", unresponsive);
+                        : "start the nodes of "
+                                + String.join(", ", unresponsive)
+                                + ", or restore the network connection to them";
         return Optional.of(
                 new LynseError.Unavailable(
                         "shard group "

@@ -14,20 +14,27 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A cluster of equal nodes, each a {@code lynse server} process on the loopback address. */
+/** A cluster of equal nodes, each a {@code lynse server} process. */
 public final class EqualCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final String ALL_ROLES = "meta, ingest, query";
 
     private final Path directory;
     private final int groups;
     private final Map<String, String> environment;
     private final String[] flags;
-    private final List<Integer> seedPorts;
+    private final List<Node.Address> seeds;
     private final List<Node> nodes = new ArrayList<>();
 
     /** Configures the seed nodes {@code node-1} and so on, without starting them. */
     public EqualCluster(String test, int seeds, int groups, String... flags) throws IOException {
+        this(test, loopbackAddresses(seeds), groups, flags);
+    }
+
+    /** Configures one seed node for each HTTP address. */
+    public EqualCluster(String test, List<Node.Address> seeds, int groups, String... flags)
+            throws IOException {
         this(Repository.freshDirectory(test), seeds, groups, Node.FAST_START_ENVIRONMENT, flags);
     }
 
@@ -35,12 +42,22 @@ public final class EqualCluster implements AutoCloseable {
     public EqualCluster(
             Path directory, int seeds, int groups, Map<String, String> environment, String... flags)
             throws IOException {
+        this(directory, loopbackAddresses(seeds), groups, environment, flags);
+    }
+
+    private EqualCluster(
+            Path directory,
+            List<Node.Address> seeds,
+            int groups,
+            Map<String, String> environment,
+            String... flags)
+            throws IOException {
         this.environment = Map.copyOf(environment);
         this.flags = flags.clone();
         this.directory = directory;
         this.groups = groups;
-        this.seedPorts = FreePorts.find(seeds);
-        for (int port : seedPorts) configure(port);
+        this.seeds = List.copyOf(seeds);
+        for (Node.Address seed : seeds) configure(seed, ALL_ROLES);
     }
 
     /** Starts the seed nodes and waits until the cluster is healthy. */
@@ -51,37 +68,63 @@ public final class EqualCluster implements AutoCloseable {
         return this;
     }
 
-    /** Configures one more node with the same seeds, without starting it. */
+    /** Configures one more node with the same seeds and all roles, without starting it. */
     public Node addNode() throws IOException {
-        return configure(FreePorts.find(1).getFirst());
+        return addNode(ALL_ROLES);
     }
 
-    private Node configure(int grpcPort) throws IOException {
+    /** Like {@link #addNode()}, with the given comma-separated roles. */
+    public Node addNode(String roles) throws IOException {
+        return configure(loopbackAddresses(1).getFirst(), roles);
+    }
+
+    private Node configure(Node.Address address, String roles) throws IOException {
         String name = "node-" + (nodes.size() + 1);
-        int httpPort = FreePorts.find(1).getFirst();
-        String seeds =
-                seedPorts.stream()
-                        .map(port -> "\"127.0.0.1:" + port + "\"")
+        String seedList =
+                seeds.stream()
+                        .map(seed -> "\"" + seed.host() + ":" + clusterPort(seed.port()) + "\"")
                         .collect(Collectors.joining(", "));
+        Node node =
+                Node.equalNode(name, address, directory)
+                        .withEnvironment(environment)
+                        .withFlags(flags);
         Files.writeString(
-                directory.resolve(name + ".yaml"),
+                configFile(node),
                 """
-                listen: "127.0.0.1:%d"
+                listen: "%s:%d"
                 data_dir: "./data/%s"
                 cluster:
                   node_id: "%s"
-                  roles: [meta, ingest, query]
+                  roles: [%s]
                   seeds: [%s]
                   grpc_port: %d
                   groups: %d
                 """
-                        .formatted(httpPort, name, name, seeds, grpcPort, groups));
-        Node node =
-                Node.equalNode(name, httpPort, directory)
-                        .withEnvironment(environment)
-                        .withFlags(flags);
+                        .formatted(
+                                address.host(),
+                                address.port(),
+                                name,
+                                name,
+                                roles,
+                                seedList,
+                                clusterPort(address.port()),
+                                groups));
         nodes.add(node);
         return node;
+    }
+
+    private static List<Node.Address> loopbackAddresses(int count) {
+        return FreePorts.find(count).stream().map(Node.Address::loopback).toList();
+    }
+
+    /** Returns the cluster port of a node. {@link FreePorts} reserves it with the HTTP port. */
+    public static int clusterPort(int httpPort) {
+        return httpPort + FreePorts.GRPC_OFFSET;
+    }
+
+    /** Returns a node's YAML file, which a test may edit before it starts the node. */
+    public Path configFile(Node node) {
+        return directory.resolve(node.name() + ".yaml");
     }
 
     public Node node(int index) {

@@ -30,7 +30,7 @@ public final class FreePorts {
 
     private static final int LOWEST = 12_000;
     private static final int HIGHEST = 22_000;
-    private static final int GRPC_OFFSET = 10_000;
+    static final int GRPC_OFFSET = 10_000;
     private static final int ATTEMPTS = 10_000;
 
     private static final Path LOCKS =

@@ -110,12 +110,12 @@ public final class Node implements AutoCloseable {
 
     /**
      * Returns an equal node that is configured by {@code DIRECTORY/NAME.yaml} and listens on the
-     * port.
+     * address.
      */
-    static Node equalNode(String name, int port, Path directory) {
+    static Node equalNode(String name, Address address, Path directory) {
         return new Node(
                 name,
-                Address.loopback(port),
+                address,
                 directory,
                 List.of("server", "--config", "./" + name + ".yaml"),
                 FAST_START_ENVIRONMENT);
