@@ -1,5 +1,5 @@
 # Prometheus alert rules, used by both Docker Compose and the chart. For the runbook, see docs/operations/monitor.md.
-# The scrape jobs must be named lynse-shard and lynse-coordinator.
+# The scrape jobs must be named lynse-shard and lynse-coordinator. Equal nodes belong to lynse-coordinator.
 # Severities: critical (requests fail or data is at risk), warning (either may happen soon), info (check the cause).
 # The target label `release` separates clusters that share a Prometheus, so every aggregation keeps it.
 # Every selector matches any release. The chart replaces that matcher with its own release.
@@ -129,22 +129,22 @@ groups:
         expr: lynse_quarantined{release=~".*"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "Data on {{ $labels.instance }} is corrupt, and the node serves no data"
-          description: "GET /readyz on the node describes the corruption. See docs/operations/corruption.md."
+          summary: "Data on {{ $labels.instance }}{{ with $labels.member }} (member {{ . }}){{ end }} is corrupt and is not served"
+          description: "The node's log describes the corruption, as does GET /readyz on a shard node. See docs/operations/corruption.md."
       - alert: LynseCopyGivenUp
         expr: lynse_copy_given_up{release=~".*"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Data on {{ $labels.instance }} is marked for a rebuild"
+          summary: "Data on {{ $labels.instance }}{{ with $labels.member }} (member {{ . }}){{ end }} is marked for a rebuild"
           description: "The node found corruption on its disk, or its rows differ from the primary's. It is rebuilt automatically if its group has another member. The node's log gives the details."
       - alert: LynseCollectionUnavailable
         expr: lynse_unavailable_collections{release=~".*"} > 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} collection(s) on {{ $labels.instance }} are unavailable"
-          description: "GET /readyz on the node lists the collections and the reasons."
+          summary: "{{ $value }} collection(s) on {{ $labels.instance }}{{ with $labels.member }} (member {{ . }}){{ end }} are unavailable"
+          description: "GET /readyz on a shard node lists the collections and the reasons. On an equal node, check the log."
       - alert: LynseDiskLow
         expr: lynse_disk_level{level="low",release=~".*"} == 1
         for: 1m
@@ -158,6 +158,60 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full, and writes are rejected"
           description: "Reads, deletes and compaction continue. Enlarge the disk, or drop data that you do not need."
+  - name: lynse-equal-nodes
+    rules:
+      - alert: LynseNodeDown
+        # The average ignores an isolated node, which reports all other nodes as down.
+        expr: avg by (release, node_id) (lynse_cluster_node_state{state="down",release=~".*"}) >= 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node_id }} is down"
+          description: "Start the node. If it is permanently lost, add a node if needed, and run `lynse cluster forget`. See docs/operations/equal-nodes.md."
+      - alert: LynseNodeNotReady
+        # Only equal nodes export lynse_host_members.
+        expr: lynse_ready{release=~".*"} == 0 and on (release, instance) lynse_host_members{release=~".*"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} is not ready"
+          description: "GET /readyz on the node returns the reason."
+      - alert: LynseMemberNotRunning
+        expr: lynse_host_members{release=~".*"} - lynse_host_members_running{release=~".*"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} member(s) on {{ $labels.instance }} are not running"
+          description: "The node cannot open or delete a member, or a recovery is slow. The node's log names the member and the reason."
+      - alert: LynseGroupLacksMembers
+        expr: min by (release, group) (lynse_group_missing_members{release=~".*"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard group {{ $labels.group }} lacks {{ $value }} in-sync member(s)"
+          description: "The group tolerates fewer failures than configured. `lynse status` shows the nodes that are down and the running moves. Start or add a node."
+      - alert: LynseMoveStuck
+        # A snapshot transfer that advances is not stuck, however long it takes.
+        expr: >-
+          max by (release, group, node) (lynse_replica_moving{release=~".*"}) == 1
+            unless on (release, group, node) (
+              lynse_replication_files_bytes_done{release=~".*"} > lynse_replication_files_bytes_done{release=~".*"} offset 2m)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Replica {{ $labels.node }} of group {{ $labels.group }} is not catching up"
+          description: "The replica is out of sync, and its snapshot transfer has not advanced for 15 minutes. Check the log and the free disk space of its node, and the network to the primary."
+      - alert: LynseDrainStuck
+        expr: >-
+          max by (release, node_id) (lynse_cluster_node_members{release=~".*"}) > 0
+            and on (release, node_id) lynse_cluster_node_state{state="draining",release=~".*"} == 1
+            unless on (release) lynse_cluster_moves{release=~".*"} > 0
+            unless on (release, node_id) changes(lynse_cluster_node_members{release=~".*"}[2m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Draining node {{ $labels.node_id }} still hosts {{ $value }} member(s), and no move is running"
+          description: "The usual cause is that too few other ingest nodes are up. Start or add a node, or run `lynse cluster drain --cancel`."
   - name: lynse-requests
     rules:
       - alert: LynseSlowQueries

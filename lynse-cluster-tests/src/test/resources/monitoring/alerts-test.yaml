@@ -286,3 +286,90 @@ tests:
         expr: 'ALERTS{alertname="LynseRequestMemoryShort", alertstate="firing"}'
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseRequestMemoryShort", alertstate="firing", job="j", instance="a", kind="heap", severity="warning"}', value: 1}
+  - name: LynseNodeDown
+    interval: 1m
+    input_series:
+      - {series: 'lynse_cluster_node_state{node_id="c",state="down",instance="a"}', values: '0x1 1x4 0x4'}
+      - {series: 'lynse_cluster_node_state{node_id="c",state="down",instance="b"}', values: '0x1 1x4 0x4'}
+      - {series: 'lynse_cluster_node_state{node_id="c",state="down",instance="c"}', values: '0x11'}
+      - {series: 'lynse_cluster_node_state{node_id="a",state="down",instance="a"}', values: '0x11'}
+      - {series: 'lynse_cluster_node_state{node_id="a",state="down",instance="b"}', values: '0x11'}
+      - {series: 'lynse_cluster_node_state{node_id="a",state="down",instance="c"}', values: '0x1 1x4 0x4'}
+    promql_expr_test:
+      - {eval_time: 2m30s, expr: 'ALERTS{alertname="LynseNodeDown", alertstate="firing"}'}
+      - eval_time: 4m
+        expr: 'ALERTS{alertname="LynseNodeDown", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseNodeDown", alertstate="firing", node_id="c", severity="warning"}', value: 1}
+      - {eval_time: 8m, expr: 'ALERTS{alertname="LynseNodeDown", alertstate="firing"}'}
+  - name: LynseNodeNotReady
+    interval: 1m
+    input_series:
+      - {series: 'lynse_ready{instance="a"}', values: '0x5 1x5'}
+      - {series: 'lynse_host_members{instance="a"}', values: '0x11'}
+      - {series: 'lynse_ready{instance="coordinator"}', values: '0x11'}
+    promql_expr_test:
+      - {eval_time: 1m, expr: 'ALERTS{alertname="LynseNodeNotReady", alertstate="firing"}'}
+      - eval_time: 3m
+        expr: 'ALERTS{alertname="LynseNodeNotReady", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseNodeNotReady", alertstate="firing", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 7m, expr: 'ALERTS{alertname="LynseNodeNotReady", alertstate="firing"}'}
+  - name: LynseMemberNotRunning
+    interval: 1m
+    input_series:
+      - {series: 'lynse_host_members{instance="a"}', values: '4x12'}
+      - {series: 'lynse_host_members_running{instance="a"}', values: '3x7 4x4'}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'ALERTS{alertname="LynseMemberNotRunning", alertstate="firing"}'}
+      - eval_time: 6m
+        expr: 'ALERTS{alertname="LynseMemberNotRunning", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseMemberNotRunning", alertstate="firing", instance="a", severity="warning"}', value: 1}
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseMemberNotRunning", alertstate="firing"}'}
+  - name: LynseGroupLacksMembers
+    interval: 1m
+    input_series:
+      - {series: 'lynse_group_missing_members{group="g00",instance="a"}', values: '1x17 0x4'}
+      - {series: 'lynse_group_missing_members{group="g01",instance="a"}', values: '0x22'}
+      - {series: 'lynse_group_missing_members{group="g01",instance="isolated"}', values: '2x22'}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'ALERTS{alertname="LynseGroupLacksMembers", alertstate="firing"}'}
+      - eval_time: 16m
+        expr: 'ALERTS{alertname="LynseGroupLacksMembers", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseGroupLacksMembers", alertstate="firing", group="g00", severity="warning"}', value: 1}
+      - {eval_time: 19m, expr: 'ALERTS{alertname="LynseGroupLacksMembers", alertstate="firing"}'}
+  - name: LynseMoveStuck
+    interval: 1m
+    input_series:
+      - {series: 'lynse_replica_moving{group="g00",node="stuck",instance="a"}', values: '1x17 0x4'}
+      - {series: 'lynse_replication_files_bytes_done{group="g00",node="stuck",instance="a"}', values: '500x22'}
+      - {series: 'lynse_replica_moving{group="g00",node="large",instance="a"}', values: '1x22'}
+      - {series: 'lynse_replication_files_bytes_done{group="g00",node="large",instance="a"}', values: '0+1000x22'}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'ALERTS{alertname="LynseMoveStuck", alertstate="firing"}'}
+      - eval_time: 16m
+        expr: 'ALERTS{alertname="LynseMoveStuck", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseMoveStuck", alertstate="firing", group="g00", node="stuck", severity="warning"}', value: 1}
+      - {eval_time: 19m, expr: 'ALERTS{alertname="LynseMoveStuck", alertstate="firing"}'}
+  - name: LynseDrainStuck
+    interval: 1m
+    input_series:
+      - {series: 'lynse_cluster_node_state{node_id="stuck",state="draining",instance="a"}', values: '1x40'}
+      - {series: 'lynse_cluster_node_members{node_id="stuck",instance="a"}', values: '3x40'}
+      - {series: 'lynse_cluster_node_state{node_id="empty",state="draining",instance="a"}', values: '1x40'}
+      - {series: 'lynse_cluster_node_members{node_id="empty",instance="a"}', values: '0x40'}
+      - {series: 'lynse_cluster_node_state{node_id="shrinking",state="draining",instance="a"}', values: '1x40'}
+      - {series: 'lynse_cluster_node_members{node_id="shrinking",instance="a"}', values: '50-1x40'}
+      - {series: 'lynse_cluster_node_state{node_id="a",state="draining",instance="a"}', values: '0x40'}
+      - {series: 'lynse_cluster_node_members{node_id="a",instance="a"}', values: '3x40'}
+      - {series: 'lynse_cluster_moves{instance="a"}', values: '0x17 1x22'}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing"}'}
+      - eval_time: 16m
+        expr: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing", node_id="stuck", severity="warning"}', value: 1}
+      - {eval_time: 19m, expr: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing"}'}

@@ -19,6 +19,7 @@ import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.shard.host.HostSettings;
+import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.host.ReplicaHost;
 import io.lynse.testkit.process.FreePorts;
 
@@ -129,7 +130,12 @@ class HostFormationIT {
         Path data = directory.resolve("node-" + index);
         var settings = new HostSettings(data, name, "127.0.0.1", port, seeds, roles, "", 1, 3);
         ReplicaHost host =
-                ReplicaHost.start(settings, ApiKeys.NONE, Tls.NONE, RequestMemory::unbounded);
+                ReplicaHost.start(
+                        settings,
+                        MemberSettings.DEFAULT,
+                        ApiKeys.NONE,
+                        Tls.NONE,
+                        RequestMemory::unbounded);
         var node =
                 new Node(
                         host,

@@ -24,6 +24,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
  * Exports this coordinator's view of the cluster as metrics. Groups and members that are added at
@@ -54,6 +56,7 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
     private final LeaseElector lease;
     private final PromotionStats promotions;
     private final Set<String> bound = new HashSet<>(); // accessed by one thread at a time
+    private Set<String> hostedUris = Set.of(); // accessed by one thread at a time
     private volatile @Nullable Thread watcher;
 
     ClusterMetrics(
@@ -138,7 +141,26 @@ final class ClusterMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
+    /**
+     * Every move between equal nodes creates a member with a new URI. Keeping the series of removed
+     * members would grow the registry without bound.
+     */
+    private void unbindRemovedMembers(MeterRegistry registry, ClusterImage image) {
+        Set<String> current =
+                image.groups().values().stream()
+                        .flatMap(group -> group.members().stream())
+                        .map(MemberImage::uri)
+                        .collect(Collectors.toSet());
+        for (String uri : hostedUris) {
+            if (current.contains(uri)) continue;
+            Search.in(registry).tag("node", uri).meters().forEach(registry::remove);
+            bound.removeIf(key -> key.endsWith(" " + uri));
+        }
+        hostedUris = current;
+    }
+
     private void bindGroups(MeterRegistry registry, ClusterImage image) {
+        if (image.topology() != null) unbindRemovedMembers(registry, image);
         for (ShardGroupImage group : image.groups().values()) {
             if (bound.add(group.id().value())) bindGroup(registry, group.id());
             for (MemberImage member : group.members()) {

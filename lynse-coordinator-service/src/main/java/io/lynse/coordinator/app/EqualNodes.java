@@ -10,8 +10,10 @@ import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.placement.HostRemovalService;
+import io.lynse.coordinator.placement.PlacementCollector;
 import io.lynse.coordinator.placement.PlacementLoop;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -71,5 +73,12 @@ public class EqualNodes {
     @Bean
     PlacementMetrics placementMetrics(HostMonitor monitor) {
         return new PlacementMetrics(monitor);
+    }
+
+    @Bean
+    PlacementCollector placementCollector(HostMonitor monitor, PrometheusRegistry registry) {
+        var collector = new PlacementCollector(monitor::view);
+        registry.register(collector);
+        return collector;
     }
 }

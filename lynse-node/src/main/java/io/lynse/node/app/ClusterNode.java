@@ -17,12 +17,16 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.node.config.HostPort;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
+import io.lynse.shard.app.ShardSettings;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.ReplicaHost;
+import io.lynse.shard.metrics.IndexMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AbstractDependsOnBeanFactoryPostProcessor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -42,6 +46,7 @@ import java.time.Duration;
  * closes last.
  */
 @Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(ShardSettings.class)
 @Import({CoordinatorNode.class, EqualNodes.class})
 class ClusterNode {
 
@@ -49,7 +54,8 @@ class ClusterNode {
     private static final Duration UNLIMITED = Duration.ofDays(3650);
 
     @Bean
-    ReplicaHost replicaHost(ClusterNodeSettings node, Tls tls, RequestBudgets budgets) {
+    ReplicaHost replicaHost(
+            ClusterNodeSettings node, ShardSettings shard, Tls tls, RequestBudgets budgets) {
         ClusterBlock cluster = node.cluster();
         return ReplicaHost.start(
                 new HostSettings(
@@ -62,9 +68,17 @@ class ClusterNode {
                         cluster.zone(),
                         cluster.groups(),
                         cluster.replicationFactor()),
+                shard.hostedMembers(),
                 node.nodeKeys(),
                 tls,
                 budgets::request);
+    }
+
+    @Bean
+    IndexMetrics indexMetrics(ReplicaHost host, PrometheusRegistry registry) {
+        IndexMetrics metrics = host.indexMetrics();
+        registry.register(metrics);
+        return metrics;
     }
 
     @Bean
@@ -137,7 +151,8 @@ class ClusterNode {
                 bootstrap.self(),
                 authority::image,
                 members::notReadyReason,
-                host::deletionsSuspended);
+                host::deletionsSuspended,
+                host::hasOwnerFailed);
     }
 
     /**

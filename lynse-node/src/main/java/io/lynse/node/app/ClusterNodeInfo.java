@@ -18,6 +18,7 @@ final class ClusterNodeInfo implements ServiceInfo {
     private final Supplier<ClusterImage> image;
     private final Supplier<Optional<String>> notReadyReason;
     private final BooleanSupplier deletionsSuspended;
+    private final BooleanSupplier ownerFailed;
     private volatile boolean stopping;
 
     ClusterNodeInfo(
@@ -25,12 +26,14 @@ final class ClusterNodeInfo implements ServiceInfo {
             HostImage self,
             Supplier<ClusterImage> image,
             Supplier<Optional<String>> notReadyReason,
-            BooleanSupplier deletionsSuspended) {
+            BooleanSupplier deletionsSuspended,
+            BooleanSupplier ownerFailed) {
         this.coordinator = coordinator;
         this.self = self;
         this.image = image;
         this.notReadyReason = notReadyReason;
         this.deletionsSuspended = deletionsSuspended;
+        this.ownerFailed = ownerFailed;
     }
 
     /** Fails the readiness check from now on, so that load balancers stop sending requests. */
@@ -62,6 +65,10 @@ final class ClusterNodeInfo implements ServiceInfo {
         if (reason.isPresent()) return notReady(reason.get());
         if (!isRegistered()) {
             return notReady("is not registered in the cluster; restart it to join again");
+        }
+        if (ownerFailed.getAsBoolean()) {
+            return notReady(
+                    "has a metadata owner that has stopped; check the log and restart the node");
         }
         return coordinator.readiness();
     }

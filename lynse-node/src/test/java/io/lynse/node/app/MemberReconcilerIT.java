@@ -14,6 +14,7 @@ import io.lynse.metadata.HostImage;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.shard.host.HostSettings;
+import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.host.ReplicaHost;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,13 @@ class MemberReconcilerIT {
     @BeforeEach
     void start() {
         var settings = new HostSettings(directory, "a", "127.0.0.1", 0, List.of(), ROLES, "", 1, 1);
-        host = ReplicaHost.start(settings, ApiKeys.of("key"), Tls.NONE, RequestMemory::unbounded);
+        host =
+                ReplicaHost.start(
+                        settings,
+                        MemberSettings.DEFAULT,
+                        ApiKeys.of("key"),
+                        Tls.NONE,
+                        RequestMemory::unbounded);
         authority = new FixedAuthority(imageOf("own", host));
         reconciler = new MemberReconciler(authority, host);
         reconciler.start();

@@ -20,6 +20,9 @@ import io.lynse.shard.host.HostDirectory;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metadata.OwnerSettings;
+import io.lynse.shard.metrics.DiskMetrics;
+import io.lynse.shard.metrics.IndexMetrics;
+import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
@@ -27,7 +30,9 @@ import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.wire.GrpcWeb;
+import io.micrometer.core.instrument.Tags;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,7 @@ import org.springframework.context.annotation.Import;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -307,14 +313,19 @@ public class ShardNode {
     }
 
     @Bean
-    NodeMetrics nodeMetrics(
+    MemberMetrics memberMetrics(
             Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
-        return new NodeMetrics(engine, membership, catchUp, grpc);
+        return new MemberMetrics(engine, membership, catchUp, grpc::staleCalls, Tags.empty());
+    }
+
+    @Bean
+    DiskMetrics diskMetrics(Engine engine) {
+        return new DiskMetrics(() -> List.of(engine));
     }
 
     @Bean
     IndexMetrics indexMetrics(Engine engine, PrometheusRegistry registry) {
-        var metrics = new IndexMetrics(engine);
+        var metrics = new IndexMetrics(() -> Map.of(Labels.EMPTY, engine));
         registry.register(metrics);
         return metrics;
     }

@@ -1,6 +1,7 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.EngineSettings;
+import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.snapshot.CatchUpSettings;
@@ -16,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The settings of a shard node.
+ * The settings of a shard node, and of the members that an equal node hosts.
  *
  * @param dataDir the data directory, which is created if it does not exist
  * @param adoptCopy whether a directory copied from another node gets a new node id ({@code
@@ -103,9 +104,18 @@ public record ShardSettings(
         }
     }
 
+    /** Returns the settings of the members that an equal node hosts. */
+    public MemberSettings hostedMembers() {
+        return new MemberSettings(this::engineIn, replication(), catchUp(), stopWait);
+    }
+
     EngineSettings engine() {
+        return engineIn(dataDir);
+    }
+
+    private EngineSettings engineIn(Path directory) {
         EngineSettings settings =
-                EngineSettings.of(dataDir)
+                EngineSettings.of(directory)
                         .withKernels(kernels)
                         .withWarmUp(warmUp)
                         .withRetention(retention());

@@ -31,6 +31,7 @@ public final class MemberEndpoint implements AutoCloseable {
 
     private final ExecutorService responseExecutor =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("grpc-reply-", 0).factory());
+    private final StaleEpochCounter staleEpochCounter = new StaleEpochCounter();
     private final OpenCalls requests;
     private final OpenCalls replicationStreams;
     private final SnapshotLeases snapshotLeases;
@@ -55,7 +56,6 @@ public final class MemberEndpoint implements AutoCloseable {
         replicationStreams = new OpenCalls(name);
         snapshotLeases =
                 new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
-        var staleEpochCounter = new StaleEpochCounter();
         var shard =
                 new ShardService(
                         engine,
@@ -115,6 +115,11 @@ public final class MemberEndpoint implements AutoCloseable {
     }
 
     /** Releases the snapshot leases. Call this before the engine closes. */
+    /** Returns the number of calls that were rejected because they carried an old epoch. */
+    public long staleCalls() {
+        return staleEpochCounter.count();
+    }
+
     @Override
     public void close() {
         responseExecutor.shutdown();

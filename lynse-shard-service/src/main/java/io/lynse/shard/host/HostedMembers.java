@@ -3,6 +3,8 @@ package io.lynse.shard.host;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
+import io.lynse.shard.metrics.DiskMetrics;
+import io.lynse.shard.metrics.IndexMetrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 /**
  * The members of a host, by name. A member stays listed until its files are deleted. Thread-safe.
@@ -87,6 +90,20 @@ final class HostedMembers implements AutoCloseable {
         updateGauges();
     }
 
+    /** Waits until every primary on this host has a replica that could take over. */
+    void awaitReplicas(Deadline deadline) {
+        for (OpenMember member : running()) {
+            try {
+                member.driver().awaitReplica(deadline);
+            } catch (LynseException failure) {
+                log.atWarn()
+                        .addKeyValue("member", member.name())
+                        .addKeyValue("reason", failure.error().message())
+                        .log("stopping without waiting for an in-sync replica");
+            }
+        }
+    }
+
     /** Hands over all primaries in parallel, and waits for at most the timeout. */
     void drain(Duration timeout) {
         try (ExecutorService handovers =
@@ -107,7 +124,19 @@ final class HostedMembers implements AutoCloseable {
         }
     }
 
+    IndexMetrics indexMetrics() {
+        return new IndexMetrics(
+                () ->
+                        running().stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                member -> HostMetrics.labels(member.name()),
+                                                OpenMember::engine)));
+    }
+
     synchronized void bindTo(MeterRegistry registry) {
+        resources.metrics.bindTo(registry);
+        new DiskMetrics(() -> running().stream().map(OpenMember::engine).toList()).bindTo(registry);
         Gauge.builder("lynse.host.members", supervisors, Map::size)
                 .description("shard group members that this node hosts")
                 .register(registry);

@@ -7,7 +7,6 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.MemberClients;
-import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.resource.RateLimiter;
 
@@ -28,8 +27,9 @@ final class MemberResources implements AutoCloseable {
                     4 * MIB,
                     LogSettings.DEFAULT.markerDelay());
 
-    final CatchUpSettings catchUp = CatchUpSettings.DEFAULT;
-    final RateLimiter snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
+    final MemberSettings settings;
+    final RateLimiter snapshotRate;
+    final HostMetrics metrics = new HostMetrics();
     final HybridClock clock = new HybridClock(System::currentTimeMillis);
     final MemberClients clients;
     final Supplier<RequestMemory> memoryFactory;
@@ -40,10 +40,13 @@ final class MemberResources implements AutoCloseable {
 
     MemberResources(
             Path dataDir,
+            MemberSettings settings,
             Credentials credentials,
             Supplier<RequestMemory> memoryFactory,
             String version) {
-        this.engines = new EngineResources(EngineSettings.of(dataDir));
+        this.settings = settings;
+        this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
+        this.engines = new EngineResources(settings.engine().apply(dataDir));
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;
         this.version = version;
@@ -51,10 +54,9 @@ final class MemberResources implements AutoCloseable {
 
     /** Opens a member's engine. Only the first engine runs the JIT warm-up. */
     Engine openEngine(Path directory) {
+        EngineSettings engine = settings.engine().apply(directory);
         return Engine.open(
-                EngineSettings.of(directory).withWarmUp(warmUpPending.getAndSet(false)),
-                engines,
-                LOG);
+                engine.withWarmUp(engine.warmUp() && warmUpPending.getAndSet(false)), engines, LOG);
     }
 
     @Override

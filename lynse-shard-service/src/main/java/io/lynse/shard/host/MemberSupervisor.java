@@ -121,12 +121,14 @@ final class MemberSupervisor {
         try {
             OpenMember member = OpenMember.open(name, directory.member(name), resources);
             running = member;
-            firstAttempt.countDown();
             try {
+                resources.metrics.add(member.metrics());
+                firstAttempt.countDown();
                 log.atInfo().addKeyValue("member", name).log("member opened");
                 awaitFailureOrClose(member);
             } finally {
                 running = null;
+                resources.metrics.remove(member.metrics());
                 member.close();
             }
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {

@@ -4,6 +4,7 @@ import io.lynse.engine.Engine;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
 import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
@@ -16,7 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** A running member: its engine, its replication and its gRPC services. */
-record OpenMember(String name, Engine engine, MemberDriver driver, MemberEndpoint endpoint) {
+record OpenMember(
+        String name,
+        Engine engine,
+        MemberDriver driver,
+        MemberEndpoint endpoint,
+        MemberMetrics metrics) {
 
     private static final Logger log = LoggerFactory.getLogger(OpenMember.class);
     private static final Duration CALL_GRACE_PERIOD = Duration.ofSeconds(3);
@@ -33,10 +39,11 @@ record OpenMember(String name, Engine engine, MemberDriver driver, MemberEndpoin
                             engine.directory(),
                             engine.nodeId(),
                             engine.quarantine() != null || engine.lastLsn().value() > 0);
+            var catchUp = new CatchUp(engine.storage(), shared.settings.catchUp());
             var rebuild =
                     new ReplicaRebuild(
                             engine.storage(),
-                            new CatchUp(engine.storage(), shared.catchUp),
+                            catchUp,
                             shared.clients.snapshotSources(engine.nodeId()),
                             shared.clock);
             var driver =
@@ -46,7 +53,7 @@ record OpenMember(String name, Engine engine, MemberDriver driver, MemberEndpoin
                             rebuild,
                             shared.clients.peers(),
                             shared.clients.metadata(),
-                            MemberDriver.SETTINGS,
+                            shared.settings.replication(),
                             System::nanoTime);
             var endpoint =
                     new MemberEndpoint(
@@ -55,10 +62,17 @@ record OpenMember(String name, Engine engine, MemberDriver driver, MemberEndpoin
                             membership,
                             driver,
                             shared.memoryFactory,
-                            shared.catchUp,
+                            shared.settings.catchUp(),
                             shared.snapshotRate,
                             shared.version);
-            return new OpenMember(name, engine, driver, endpoint);
+            var metrics =
+                    new MemberMetrics(
+                            engine,
+                            membership,
+                            catchUp,
+                            endpoint::staleCalls,
+                            HostMetrics.tags(name));
+            return new OpenMember(name, engine, driver, endpoint, metrics);
         } catch (IOException | RuntimeException | Error failure) {
             engine.close();
             throw failure;

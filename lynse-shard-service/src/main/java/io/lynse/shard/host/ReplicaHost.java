@@ -13,6 +13,7 @@ import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.HostDescription;
 import io.lynse.shard.grpc.HostServer;
 import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -65,6 +66,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
 
     private ReplicaHost(
             HostSettings settings,
+            MemberSettings memberSettings,
             HostDirectory directory,
             MetadataOwner owner,
             Credentials credentials,
@@ -72,7 +74,9 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         this.settings = settings;
         this.directory = directory;
         this.owner = owner;
-        resources = new MemberResources(directory.path(), credentials, memoryFactory, VERSION);
+        resources =
+                new MemberResources(
+                        directory.path(), memberSettings, credentials, memoryFactory, VERSION);
         members = new HostedMembers(directory, resources);
         deletions = new DeletionGuard(directory.path());
         server =
@@ -93,7 +97,11 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
      * @throws HostException if the port or the data directory cannot be used
      */
     public static ReplicaHost start(
-            HostSettings settings, ApiKeys keys, Tls tls, Supplier<RequestMemory> memoryFactory) {
+            HostSettings settings,
+            MemberSettings memberSettings,
+            ApiKeys keys,
+            Tls tls,
+            Supplier<RequestMemory> memoryFactory) {
         requireFreePort(settings);
         var credentials = new Credentials(keys, tls);
         HostDirectory directory = openDirectory(settings);
@@ -104,7 +112,9 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
             directory.close();
             throw failure;
         }
-        var host = new ReplicaHost(settings, directory, owner, credentials, memoryFactory);
+        var host =
+                new ReplicaHost(
+                        settings, memberSettings, directory, owner, credentials, memoryFactory);
         try {
             host.deletions.load();
             host.listen();
@@ -286,11 +296,29 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
         members.bindTo(registry);
     }
 
+    /** Returns the index metrics of the open members, which {@link #bindTo} does not include. */
+    public IndexMetrics indexMetrics() {
+        return members.indexMetrics();
+    }
+
+    /** Returns whether the Raft voter has stopped unexpectedly. Only a restart recovers it. */
+    public boolean hasOwnerFailed() {
+        return owner.hasFailed();
+    }
+
     /**
      * Hands over all primaries and then the Raft leadership, so that clients do not notice the
-     * shutdown. Blocks for a few seconds at most. Call this while the coordinators still run.
+     * shutdown. Blocks for the stop wait and a few seconds more, at most. Call this while the
+     * coordinators still run.
      */
     public void drain() {
+        Duration stopWait = resources.settings.stopWait();
+        if (stopWait.isPositive()) {
+            Deadline deadline = Deadline.after(stopWait);
+            members.awaitReplicas(deadline);
+            // This node's own coordinator always needs the owners, so only the deadline aborts.
+            owner.awaitTurnToLeave(deadline, () -> false);
+        }
         markStopping();
         members.drain(SWITCHOVER_TIMEOUT);
         // Last, because the switchovers need the metadata leader.

@@ -36,6 +36,7 @@ import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.MemberClients;
 import io.lynse.shard.grpc.NodeChannels;
 import io.lynse.shard.membership.Fence;
+import io.lynse.storage.disk.Watermarks;
 import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.DescribeHostRequest;
 import io.lynse.wire.v1.EntryType;
@@ -50,6 +51,8 @@ import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.core.ConditionFactory;
@@ -78,6 +81,7 @@ class ReplicaHostIT {
 
     @TempDir Path root;
 
+    private MemberSettings memberSettings = MemberSettings.DEFAULT;
     private ReplicaHost host;
     private ManagedChannel channel;
     private int port;
@@ -114,6 +118,55 @@ class ReplicaHostIT {
         assertThat(registry.get("lynse.member.last.lsn").tag("member", FIRST).gauge().value())
                 .isEqualTo((double) status(FIRST).getLastLsn());
         assertAbsent("g02-3");
+    }
+
+    @Test
+    void eachOpenMemberHasItsOwnMetricsAndTheDiskHasOneSeries() {
+        var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        host.bindTo(registry);
+        registry.getPrometheusRegistry().register(host.indexMetrics());
+        probe(FIRST, view(FIRST).build());
+        createDatabase(FIRST, "docs");
+        assertThat(registry.scrape())
+                .contains(
+                        "lynsedb_open_databases_total{group=\"g00\",member=\"g00-1\"} 1.0",
+                        "lynsedb_open_databases_total{group=\"g01\",member=\"g01-2\"} 0.0",
+                        "lynse_role{group=\"g00\",member=\"g00-1\",role=\"primary\"} 1.0")
+                .containsOnlyOnce("\nlynse_disk_free_bytes ")
+                .containsOnlyOnce("\nlynse_index_build_heap_max_bytes ");
+
+        host.reconcile(image(CLUSTER, 11, 4, SECOND, "g02-3"));
+
+        eventually()
+                .untilAsserted(
+                        () ->
+                                assertThat(registry.scrape())
+                                        .doesNotContain(FIRST)
+                                        .contains(
+                                                "lynse_rows{group=\"g01\",member=\"g01-2\"} 0.0",
+                                                "lynse_rows{group=\"g02\",member=\"g02-3\"} 0.0"));
+    }
+
+    @Test
+    void theMembersUseTheConfiguredWatermarks() {
+        stop();
+        var watermarks = new Watermarks(1L << 60, 1);
+        memberSettings =
+                new MemberSettings(
+                        directory -> EngineSettings.of(directory).withWatermarks(watermarks),
+                        memberSettings.replication(),
+                        memberSettings.catchUp(),
+                        Duration.ZERO);
+        start(0);
+        var registry = new SimpleMeterRegistry();
+        host.bindTo(registry);
+
+        eventually()
+                .until(
+                        () ->
+                                registry.get("lynse.disk.level").tag("level", "low").gauge().value()
+                                        == 1);
+        assertThat(registry.get("lynse.disk.hard.free").gauge().value()).isEqualTo(1);
     }
 
     @Test
@@ -353,7 +406,8 @@ class ReplicaHostIT {
                         "",
                         2,
                         1);
-        return ReplicaHost.start(settings, ApiKeys.of(KEY), Tls.NONE, RequestMemory::unbounded);
+        return ReplicaHost.start(
+                settings, memberSettings, ApiKeys.of(KEY), Tls.NONE, RequestMemory::unbounded);
     }
 
     /** Returns an image in which each of the members is alone in its group. */

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -133,6 +134,14 @@ public final class EqualCluster implements AutoCloseable {
 
     public List<Node> nodes() {
         return List.copyOf(nodes);
+    }
+
+    /** Adds to the environment of a node that has not been started, and returns that node. */
+    public Node withEnvironment(int index, Map<String, String> environment) {
+        var merged = new HashMap<>(Node.FAST_START_ENVIRONMENT);
+        merged.putAll(environment);
+        nodes.set(index, node(index).withEnvironment(merged));
+        return node(index);
     }
 
     public Path directory() {

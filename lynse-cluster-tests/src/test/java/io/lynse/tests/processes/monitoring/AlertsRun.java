@@ -33,12 +33,24 @@ class AlertsRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** The alerts that no external fault can trigger, with the reason. */
+    /** The alerts that this run does not trigger, with the reason. */
     private static final Map<String, String> SKIPPED_ALERTS =
             Map.of(
                     "LynseMembersDiffer",
                     "no external fault writes a wrong row with a valid checksum; DivergenceIT"
-                            + " injects one into a replica, and alerts-test.yaml tests the rule");
+                            + " injects one into a replica, and alerts-test.yaml tests the rule",
+                    "LynseNodeDown",
+                    "needs equal nodes; EqualNodeAlertsE2E triggers it",
+                    "LynseGroupLacksMembers",
+                    "needs equal nodes; EqualNodeAlertsE2E triggers it",
+                    "LynseNodeNotReady",
+                    "needs equal nodes; alerts-test.yaml tests the rule",
+                    "LynseMemberNotRunning",
+                    "needs equal nodes; alerts-test.yaml tests the rule",
+                    "LynseMoveStuck",
+                    "needs equal nodes; alerts-test.yaml tests the rule",
+                    "LynseDrainStuck",
+                    "needs equal nodes; alerts-test.yaml tests the rule");
 
     /**
      * A fault and the alerts that it must trigger.
@@ -259,7 +271,7 @@ class AlertsRun {
         }
     }
 
-    private static Set<String> firing(Prometheus prometheus) throws IOException {
+    static Set<String> firing(Prometheus prometheus) throws IOException {
         var firing = new TreeSet<String>();
         prometheus
                 .get("/api/v1/alerts")

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.RequestBodies;
 import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.Node;
 import io.lynse.testkit.process.Repository;
 
@@ -98,6 +99,10 @@ class MonitoringE2E {
         var exported = new TreeSet<String>();
         for (Node node : cluster.nodes()) {
             exported.addAll(metrics(withKey(node).get("/metrics").orFail("/metrics").text()));
+        }
+        try (var equal = new EqualCluster("monitoring-equal", 1, 1)) {
+            exported.addAll(
+                    metrics(equal.start().node(0).api().get("/metrics").orFail("/metrics").text()));
         }
         assertThat(referenced).hasSizeGreaterThan(30).isSubsetOf(exported);
     }

@@ -1,4 +1,4 @@
-package io.lynse.shard.app;
+package io.lynse.shard.metrics;
 
 import org.jspecify.annotations.Nullable;
 

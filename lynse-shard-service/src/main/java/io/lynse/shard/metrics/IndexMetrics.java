@@ -1,4 +1,4 @@
-package io.lynse.shard.app;
+package io.lynse.shard.metrics;
 
 import io.lynse.engine.Engine;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
@@ -16,7 +16,9 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -25,18 +27,27 @@ import java.util.function.ToDoubleFunction;
  * Prometheus: Micrometer meters would stay until removed explicitly. A collection without an index
  * exports only its state.
  */
-final class IndexMetrics implements MultiCollector {
+public final class IndexMetrics implements MultiCollector {
 
-    private final Engine engine;
+    private final Supplier<Map<Labels, Engine>> engines;
 
-    IndexMetrics(Engine engine) {
-        this.engine = engine;
+    /**
+     * Creates the collector.
+     *
+     * @param engines supplies the open engines, each under the labels of its member
+     */
+    public IndexMetrics(Supplier<Map<Labels, Engine>> engines) {
+        this.engines = engines;
     }
 
     @Override
     public MetricSnapshots collect() {
-        if (engine.quarantine() != null) return MetricSnapshots.of();
-        Map<CollectionName, IndexStats> all = statsByCollection();
+        var serving = new LinkedHashMap<>(engines.get());
+        serving.values().removeIf(engine -> engine.quarantine() != null);
+        if (serving.isEmpty()) return MetricSnapshots.of();
+        Map<Labels, IndexStats> all = statsByCollection(serving);
+        // All engines of a process share this limit.
+        double heapMax = (double) serving.firstEntry().getValue().indexHeapMax();
         return MetricSnapshots.of(
                 states(all),
                 gauge(
@@ -73,23 +84,36 @@ final class IndexMetrics implements MultiCollector {
                 GaugeSnapshot.builder()
                         .name("lynse_index_build_heap_max_bytes")
                         .help("heap limit for one graph build; larger builds are not started")
-                        .dataPoint(point(engine.indexHeapMax(), Labels.EMPTY))
+                        .dataPoint(point(heapMax, Labels.EMPTY))
                         .build());
     }
 
-    private Map<CollectionName, IndexStats> statsByCollection() {
-        var all = new LinkedHashMap<CollectionName, IndexStats>();
-        for (CollectionInfo info : engine.catalog().collections()) {
-            try {
-                all.put(info.name(), engine.indexStats(info.id()));
-            } catch (LynseException unavailable) {
-                // The collection was just dropped or is corrupt. Export the others.
-            }
-        }
+    private static Map<Labels, IndexStats> statsByCollection(Map<Labels, Engine> serving) {
+        var all = new LinkedHashMap<Labels, IndexStats>();
+        serving.forEach(
+                (member, engine) -> {
+                    for (CollectionInfo info : collections(engine)) {
+                        try {
+                            all.put(
+                                    member.merge(labels(info.name())),
+                                    engine.indexStats(info.id()));
+                        } catch (LynseException unavailable) {
+                            // The collection was just dropped or is corrupt. Export the others.
+                        }
+                    }
+                });
         return all;
     }
 
-    private static GaugeSnapshot states(Map<CollectionName, IndexStats> all) {
+    private static List<CollectionInfo> collections(Engine engine) {
+        try {
+            return List.copyOf(engine.catalog().collections());
+        } catch (LynseException closed) {
+            return List.of();
+        }
+    }
+
+    private static GaugeSnapshot states(Map<Labels, IndexStats> all) {
         var out =
                 GaugeSnapshot.builder()
                         .name("lynse_index_state")
@@ -98,18 +122,18 @@ final class IndexMetrics implements MultiCollector {
                                     + " building: exact search until the graph is ready, failed:"
                                     + " exact search because the graph cannot be built");
         all.forEach(
-                (name, stats) -> {
+                (labels, stats) -> {
                     for (IndexState.Phase phase : IndexState.Phase.values()) {
                         out.dataPoint(
                                 point(
                                         stats.state().phase() == phase ? 1 : 0,
-                                        labels(name).add("state", phase.text())));
+                                        labels.add("state", phase.text())));
                     }
                 });
         return out.build();
     }
 
-    private static GaugeSnapshot problems(Map<CollectionName, IndexStats> all) {
+    private static GaugeSnapshot problems(Map<Labels, IndexStats> all) {
         var out =
                 GaugeSnapshot.builder()
                         .name("lynse_index_problem")
@@ -118,10 +142,10 @@ final class IndexMetrics implements MultiCollector {
                                     + " build would exceed the heap limit, disk: a merge could not"
                                     + " be written");
         all.forEach(
-                (name, stats) -> {
+                (labels, stats) -> {
                     IndexState.Problem problem = stats.state().problem();
                     if (problem != null) {
-                        out.dataPoint(point(1, labels(name).add("cause", problem.cause().text())));
+                        out.dataPoint(point(1, labels.add("cause", problem.cause().text())));
                     }
                 });
         return out.build();
@@ -130,13 +154,13 @@ final class IndexMetrics implements MultiCollector {
     private static GaugeSnapshot gauge(
             String name,
             String help,
-            Map<CollectionName, IndexStats> all,
+            Map<Labels, IndexStats> all,
             ToDoubleFunction<IndexStats> value) {
         var out = GaugeSnapshot.builder().name(name).help(help);
         all.forEach(
-                (collection, stats) -> {
+                (labels, stats) -> {
                     if (hasIndex(stats)) {
-                        out.dataPoint(point(value.applyAsDouble(stats), labels(collection)));
+                        out.dataPoint(point(value.applyAsDouble(stats), labels));
                     }
                 });
         return out.build();
@@ -145,16 +169,16 @@ final class IndexMetrics implements MultiCollector {
     private static CounterSnapshot counter(
             String name,
             String help,
-            Map<CollectionName, IndexStats> all,
+            Map<Labels, IndexStats> all,
             ToDoubleFunction<GraphBuildCounter.Counts> value) {
         var out = CounterSnapshot.builder().name(name).help(help);
         all.forEach(
-                (collection, stats) -> {
+                (labels, stats) -> {
                     if (hasIndex(stats)) {
                         out.dataPoint(
                                 CounterDataPointSnapshot.builder()
                                         .value(value.applyAsDouble(stats.builds()))
-                                        .labels(labels(collection))
+                                        .labels(labels)
                                         .build());
                     }
                 });

@@ -1,4 +1,4 @@
-package io.lynse.shard.app;
+package io.lynse.shard.metrics;
 
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
@@ -8,32 +8,51 @@ import io.lynse.model.cluster.Role;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.snapshot.CatchUp;
-import io.lynse.storage.disk.DiskLevel;
 import io.lynse.storage.log.RetentionClaim;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
 
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-/**
- * Exports the metrics of a shard node at {@code /metrics}, in addition to those of the HTTP layer.
- * Values are read at scrape time.
- */
-final class NodeMetrics implements MeterBinder {
+/** Exports the metrics of one member at {@code /metrics}. Values are read at scrape time. */
+public final class MemberMetrics implements MeterBinder {
 
     private final Engine engine;
     private final NodeMembership membership;
     private final CatchUp catchUp;
-    private final GrpcLifecycle grpc;
+    private final LongSupplier staleCalls;
+    private final Tags tags;
 
-    NodeMetrics(Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
+    /**
+     * Creates the metrics.
+     *
+     * @param tags distinguish the members of a process; empty on a shard node, which has one member
+     */
+    public MemberMetrics(
+            Engine engine,
+            NodeMembership membership,
+            CatchUp catchUp,
+            LongSupplier staleCalls,
+            Tags tags) {
         this.engine = engine;
         this.membership = membership;
         this.catchUp = catchUp;
-        this.grpc = grpc;
+        this.staleCalls = staleCalls;
+        this.tags = tags;
+    }
+
+    /** Removes the meters that have this member's tags. */
+    public void unbindFrom(MeterRegistry registry) {
+        if (tags.equals(Tags.empty())) {
+            throw new IllegalStateException("cannot identify the meters of a member without tags");
+        }
+        Search.in(registry).tags(tags).meters().forEach(registry::remove);
     }
 
     @Override
@@ -43,22 +62,31 @@ final class NodeMetrics implements MeterBinder {
         FunctionCounter.builder(
                         "lynsedb.open.databases",
                         engine,
-                        node -> node.quarantine() != null ? 0 : node.catalog().databases().size())
+                        zeroIfUnavailable(node -> node.catalog().databases().size()))
+                .tags(tags)
                 .register(registry);
         FunctionCounter.builder(
                         "lynsedb.open.collections",
                         engine,
-                        node -> node.quarantine() != null ? 0 : node.catalog().collections().size())
+                        zeroIfUnavailable(node -> node.catalog().collections().size()))
+                .tags(tags)
                 .register(registry);
         ToDoubleFunction<Engine> disk = node -> DiskUsage.bytes(node.directory());
         ToDoubleFunction<Engine> wal = node -> DiskUsage.bytes(node.directory().resolve("log"));
-        Gauge.builder("lynsedb.storage.disk", engine, disk).baseUnit("bytes").register(registry);
-        Gauge.builder("lynsedb.storage.wal", engine, wal).baseUnit("bytes").register(registry);
+        Gauge.builder("lynsedb.storage.disk", engine, disk)
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("lynsedb.storage.wal", engine, wal)
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
         Gauge.builder(
                         "lynsedb.storage.index",
                         engine,
                         node -> DiskUsage.bytes(node.directory().resolve("collections")))
                 .baseUnit("bytes")
+                .tags(tags)
                 .register(registry);
 
         bindEngineGauge(
@@ -96,17 +124,18 @@ final class NodeMetrics implements MeterBinder {
                         "lynse.scrubbed", engine, node -> node.health().scrubStats().bytes())
                 .baseUnit("bytes")
                 .description("bytes of files and rows verified by the scrubber")
+                .tags(tags)
                 .register(registry);
         FunctionCounter.builder(
                         "lynse.scrub.passes", engine, node -> node.health().scrubStats().passes())
                 .description("completed scrub passes")
+                .tags(tags)
                 .register(registry);
         bindEngineGauge(
                 registry,
                 "lynse.copy.given.up",
                 node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
-        bindDiskMetrics(registry);
         bindLogMetrics(registry);
         bindEngineGauge(
                 registry,
@@ -117,10 +146,12 @@ final class NodeMetrics implements MeterBinder {
         Gauge.builder("lynse.catch.up.done", catchUp, rebuild -> rebuild.progress().bytesDone())
                 .baseUnit("bytes")
                 .description("bytes received of the snapshot that is being fetched")
+                .tags(tags)
                 .register(registry);
         Gauge.builder("lynse.catch.up.total", catchUp, rebuild -> rebuild.progress().bytesTotal())
                 .baseUnit("bytes")
                 .description("total size of the snapshot that is being fetched; 0 if there is none")
+                .tags(tags)
                 .register(registry);
 
         Gauge.builder(
@@ -128,15 +159,18 @@ final class NodeMetrics implements MeterBinder {
                         membership,
                         node -> node.state().leadingEpoch().value())
                 .description("epoch in which this node is the primary; 0 if it is not")
+                .tags(tags)
                 .register(registry);
         Gauge.builder(
                         "lynse.seen.epoch",
                         membership,
                         node -> node.state().persistent().seenEpoch().value())
                 .description("highest primary epoch that this node has seen")
+                .tags(tags)
                 .register(registry);
-        FunctionCounter.builder("lynse.stale.calls", grpc, GrpcLifecycle::staleCalls)
+        FunctionCounter.builder("lynse.stale.calls", staleCalls, LongSupplier::getAsLong)
                 .description("calls rejected because they carried an old epoch")
+                .tags(tags)
                 .register(registry);
         for (Role role : Role.values()) {
             Gauge.builder(
@@ -145,44 +179,9 @@ final class NodeMetrics implements MeterBinder {
                             node -> MembershipPolicy.role(node.state()) == role ? 1 : 0)
                     .tag("role", role.text())
                     .description("1 for the current role of this node")
+                    .tags(tags)
                     .register(registry);
         }
-    }
-
-    private void bindDiskMetrics(MeterRegistry registry) {
-        for (DiskLevel level : DiskLevel.values()) {
-            Gauge.builder(
-                            "lynse.disk.level",
-                            engine,
-                            unlessQuarantined(
-                                    node -> node.health().disk().level() == level ? 1 : 0))
-                    .tag("level", level.text())
-                    .description(
-                            "1 for the current level of free disk space; full: writes are rejected")
-                    .register(registry);
-        }
-        Gauge.builder(
-                        "lynse.disk.free",
-                        engine,
-                        unlessQuarantined(node -> node.health().disk().freeBytes()))
-                .baseUnit("bytes")
-                .register(registry);
-        Gauge.builder(
-                        "lynse.disk.soft.free",
-                        engine,
-                        unlessQuarantined(
-                                node -> node.health().disk().watermarks().softFreeBytes()))
-                .baseUnit("bytes")
-                .description("free space below which the disk level is low")
-                .register(registry);
-        Gauge.builder(
-                        "lynse.disk.hard.free",
-                        engine,
-                        unlessQuarantined(
-                                node -> node.health().disk().watermarks().hardFreeBytes()))
-                .baseUnit("bytes")
-                .description("free space below which writes are rejected")
-                .register(registry);
     }
 
     private void bindLogMetrics(MeterRegistry registry) {
@@ -192,6 +191,7 @@ final class NodeMetrics implements MeterBinder {
                         unlessQuarantined(node -> node.health().retainedLog().bytes()))
                 .baseUnit("bytes")
                 .description("total size of the log segments")
+                .tags(tags)
                 .register(registry);
         bindRetainedLog(registry, "checkpoint", RetentionClaim.Checkpoint.class);
         bindRetainedLog(registry, "follower", RetentionClaim.Follower.class);
@@ -209,6 +209,7 @@ final class NodeMetrics implements MeterBinder {
                 .description(
                         "log bytes retained for crash recovery, the slowest follower, or a snapshot"
                                 + " or backup")
+                .tags(tags)
                 .register(registry);
     }
 
@@ -217,12 +218,23 @@ final class NodeMetrics implements MeterBinder {
         return node -> node.quarantine() != null ? Double.NaN : value.applyAsDouble(node);
     }
 
+    /** Wraps a counter, because an exception from a counter would fail the whole scrape. */
+    private static ToDoubleFunction<Engine> zeroIfUnavailable(ToDoubleFunction<Engine> value) {
+        return node -> {
+            try {
+                return node.quarantine() != null ? 0 : value.applyAsDouble(node);
+            } catch (LynseException closed) {
+                return 0;
+            }
+        };
+    }
+
     private void bindEngineGauge(
             MeterRegistry registry,
             String name,
             ToDoubleFunction<Engine> value,
             String description) {
-        Gauge.builder(name, engine, value).description(description).register(registry);
+        Gauge.builder(name, engine, value).description(description).tags(tags).register(registry);
     }
 
     private static double sum(Engine engine, ToLongFunction<CollectionStats> count) {

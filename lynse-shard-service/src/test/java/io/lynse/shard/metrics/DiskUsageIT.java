@@ -1,4 +1,4 @@
-package io.lynse.shard.app;
+package io.lynse.shard.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

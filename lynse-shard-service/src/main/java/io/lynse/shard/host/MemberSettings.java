@@ -1,0 +1,30 @@
+package io.lynse.shard.host;
+
+import io.lynse.engine.EngineSettings;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.replication.ReplicationSettings;
+import io.lynse.shard.snapshot.CatchUpSettings;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * The settings that apply to every member of a host.
+ *
+ * @param engine returns the settings of an engine in the given directory
+ * @param stopWait how long a stopping host keeps running while the cluster depends on it
+ */
+public record MemberSettings(
+        Function<Path, EngineSettings> engine,
+        ReplicationSettings replication,
+        CatchUpSettings catchUp,
+        Duration stopWait) {
+
+    public static final MemberSettings DEFAULT =
+            new MemberSettings(
+                    EngineSettings::of,
+                    MemberDriver.SETTINGS,
+                    CatchUpSettings.DEFAULT,
+                    Duration.ZERO);
+}
