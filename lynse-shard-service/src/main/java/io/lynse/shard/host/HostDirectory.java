@@ -51,13 +51,18 @@ public final class HostDirectory implements AutoCloseable {
     /**
      * Locks the directory, and initializes it if it is new.
      *
-     * @throws HostException if the directory belongs to another node
+     * @throws HostException if the directory has joined a cluster under another name
      */
     static HostDirectory open(Path path, String name) throws IOException {
         DataDirectory directory = DataDirectory.open(path);
         try {
             HostIdentity identity =
                     readIdentity(directory).orElseGet(() -> initialize(directory, name));
+            if (identity.clusterId() == null && !identity.name().equals(name)) {
+                // The name is fixed on joining, so that a rejected duplicate name can be corrected.
+                identity = new HostIdentity(name, null);
+                AtomicFile.write(directory.resolve(IDENTITY), identity.encode());
+            }
             if (!identity.name().equals(name)) {
                 throw new HostException(
                         "the data directory "

@@ -319,6 +319,17 @@ class ReplicaHostIT {
     }
 
     @Test
+    void theNameCanChangeUntilTheNodeJoinsACluster() throws IOException {
+        Path data = root.resolve("renamed");
+        HostDirectory.open(data, "duplicate").close();
+        try (HostDirectory directory = HostDirectory.open(data, "node-2")) {
+            directory.joinCluster(CLUSTER);
+        }
+
+        assertRejected(() -> HostDirectory.open(data, "duplicate").close(), "node-2", "duplicate");
+    }
+
+    @Test
     void theDirectoryOfAnotherNodeIsRejected() throws IOException {
         stop();
         assertRejected(() -> startHost("data", "node-2", 0), "node-1", "node-2");
