@@ -84,6 +84,9 @@ public class HttpApi {
                     // trace or a duplicate message.
                     Map.entry("logging.level.org.springframework.boot.SpringApplication", "off"),
                     Map.entry(
+                            "logging.level.org.apache.catalina.loader.WebappClassLoaderBase",
+                            "error"),
+                    Map.entry(
                             "logging.level.org.springframework.boot.diagnostics.LoggingFailureAnalysisReporter",
                             "off"),
                     Map.entry(

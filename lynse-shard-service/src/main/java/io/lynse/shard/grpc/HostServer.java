@@ -125,6 +125,7 @@ public final class HostServer implements AutoCloseable {
 
     /** Closes the port, so that other nodes detect the shutdown at once. Running calls continue. */
     public void stopAccepting() {
+        if (server.isShutdown()) return;
         health.enterTerminalState();
         owners.endWatches();
         server.shutdown();
