@@ -98,6 +98,11 @@ run_failsafe() {
   mvn_prebuilt -P"$1" -Dfailsafe.runOrder=reversealphabetical integration-test && mvn failsafe:verify
 }
 
+# Nodes that live for seconds start faster without the optimizing compiler.
+with_fast_start() {
+  LYNSE_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC' "$@"
+}
+
 # check_demo MIN_RECALL [OPTION]...: checks the recall on the demo's last line. The speed is printed but not checked.
 check_demo() {
   local min_recall=$1 output

@@ -1,5 +1,6 @@
-"""Runs the published Python client, unchanged, against a single server and against the cluster guide's cluster."""
+"""Runs the published Python client, unchanged, against a single server and the cluster guide's cluster, or against equal nodes."""
 
+import argparse
 import shutil
 import sys
 import traceback
@@ -246,13 +247,22 @@ def run(check, uri: str) -> None:
 
 
 def main() -> int:
+    parser = argparse.ArgumentParser(prog="check.sh", description=__doc__)
+    parser.add_argument("--equal-nodes", action="store_true", help="run the checks against each of three equal nodes")
+    options = parser.parse_args()
     folder = servers.scratch()
-    single = servers.single(folder)
-    cluster = servers.quick_local_cluster(folder)
-    for server in (single, *cluster):
+    if options.equal_nodes:
+        started = servers.equal_nodes(folder)
+        targets = [(node.name, node.uri) for node in started]
+    else:
+        single = servers.single(folder)
+        cluster = servers.quick_local_cluster(folder)
+        started = [*cluster, single]
+        targets = [("one node", single.uri), ("coordinator", cluster[-1].uri)]
+    for server in started:
         server.await_ready()
     failures = 0
-    for name, uri in (("one node", single.uri), ("coordinator", cluster[-1].uri)):
+    for name, uri in targets:
         for check in CHECKS:
             try:
                 run(check, uri)
@@ -261,9 +271,9 @@ def main() -> int:
                 failures += 1
                 print(f"FAILED  {name}: {check.__name__}")
                 traceback.print_exc(file=sys.stdout)
-    for server in (*cluster, single):
+    for server in started:
         server.process.terminate()
-    for server in (*cluster, single):
+    for server in started:
         server.stop()
     if failures:
         print(f"{failures} checks failed; logs: {folder}")

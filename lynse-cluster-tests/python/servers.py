@@ -1,4 +1,4 @@
-"""Starts Lynse as shipped: the cluster guide's five commands, and a single server. Everything started is ended at exit."""
+"""Starts Lynse as shipped: the cluster guide's five commands, a single server, or equal nodes. All are stopped at exit."""
 
 import atexit
 import json
@@ -87,6 +87,26 @@ def quick_local_cluster(folder: Path) -> list[Server]:
     servers.append(Server("coordinator", folder, "serve", "--role", "coordinator", "--host", "127.0.0.1", "--port", str(coordinator),
                           "--cluster-config", "./cluster.json", "--cluster-state", "./cluster_state.cache.json"))
     return servers
+
+
+def equal_nodes(folder: Path) -> list[Server]:
+    """Starts three equal nodes with four shard groups."""
+    ports = free_ports(3)
+    seeds = [f"127.0.0.1:{port + 10_000}" for port in ports]
+    nodes = []
+    for number, port in enumerate(ports, start=1):
+        name = f"node-{number}"
+        (folder / f"{name}.yaml").write_text(
+            f"data_dir: ./data/{name}\n"
+            "cluster:\n"
+            f"  node_id: {name}\n"
+            "  roles: [meta, ingest, query]\n"
+            f"  seeds: {json.dumps(seeds)}\n"
+            f"  grpc_port: {port + 10_000}\n"
+            "  groups: 4\n"
+        )
+        nodes.append(Server(name, folder, "server", "--config", f"./{name}.yaml", "--host", "127.0.0.1", "--port", str(port)))
+    return nodes
 
 
 def scratch() -> Path:
