@@ -114,12 +114,12 @@ public final class MemberEndpoint implements AutoCloseable {
         return responseExecutor.awaitTermination(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Releases the snapshot leases. Call this before the engine closes. */
     /** Returns the number of calls that were rejected because they carried an old epoch. */
     public long staleCalls() {
         return staleEpochCounter.count();
     }
 
+    /** Releases the snapshot leases. Call this before the engine closes. */
     @Override
     public void close() {
         responseExecutor.shutdown();
