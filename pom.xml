@@ -427,7 +427,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Runs only the replication simulation. See lynse-cluster-tests. -->
+    <!-- Runs only the simulations of replication and placement. See lynse-cluster-tests. -->
     <profile>
       <id>simulation</id>
       <properties>

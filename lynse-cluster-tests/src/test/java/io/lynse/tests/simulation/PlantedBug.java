@@ -5,6 +5,9 @@ import io.lynse.coordinator.failover.ForcedPromotion;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.lease.LeaseCore;
+import io.lynse.coordinator.placement.PlacementAction;
+import io.lynse.coordinator.placement.PlacementPolicy;
+import io.lynse.coordinator.placement.PlacementView;
 import io.lynse.coordinator.routing.WriteAttempts;
 import io.lynse.coordinator.write.PartOutcome;
 import io.lynse.coordinator.write.WriteErrors;
@@ -29,7 +32,7 @@ import java.util.Optional;
  */
 public class PlantedBug {
 
-    static final PlantedBug NONE = new PlantedBug();
+    public static final PlantedBug NONE = new PlantedBug();
 
     /** Returns the events that a node's state machine receives in place of this event. */
     public List<Event> events(SimNode node, Event event) {
@@ -52,6 +55,11 @@ public class PlantedBug {
             GroupMonitorCore.Event event,
             List<GroupMonitorCore.Action> actions) {
         return actions;
+    }
+
+    /** Returns the placement actions that the leader executes. */
+    public List<PlacementAction> placementActions(PlacementView view) {
+        return PlacementPolicy.decide(view);
     }
 
     /** Returns the circuit breakers with which a coordinator detects unhealthy nodes. */

@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation;
 
+import io.lynse.coordinator.failover.CandidateReport;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.lease.LeaseCore;
 import io.lynse.coordinator.routing.MetadataContact;
@@ -28,18 +29,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A simulated coordinator. It runs the production logic for the lease, probes, failover and request
  * routing.
  */
-final class SimCoordinator {
+public final class SimCoordinator {
 
     private static final LeaseCore.Settings LEASE =
             new LeaseCore.Settings(
                     Duration.ofSeconds(3), Duration.ofMillis(900), Duration.ofMillis(700));
 
-    final String address;
+    public final String address;
     private final Simulation simulation;
     private final World world;
     private final RandomSource random;
@@ -80,7 +82,7 @@ final class SimCoordinator {
         start();
     }
 
-    long nanos() {
+    public long nanos() {
         return clock.nanos();
     }
 
@@ -100,15 +102,15 @@ final class SimCoordinator {
         return clockWasSuspended;
     }
 
-    boolean isUp() {
+    public boolean isUp() {
         return up;
     }
 
-    boolean isPaused() {
+    public boolean isPaused() {
         return paused;
     }
 
-    void start() {
+    public void start() {
         up = true;
         paused = false;
         clock.wake();
@@ -134,17 +136,17 @@ final class SimCoordinator {
         scheduleEvery(100 * World.MILLI, this::renew);
     }
 
-    void crash() {
+    public void crash() {
         up = false;
         incarnation++;
         world.trace(7, () -> address + " crashes");
     }
 
-    void pause() {
+    public void pause() {
         paused = true;
     }
 
-    void resume() {
+    public void resume() {
         clock.wake();
         paused = false;
     }
@@ -157,7 +159,7 @@ final class SimCoordinator {
     }
 
     /** Returns the lease epoch if this coordinator currently considers itself the leader. */
-    Optional<LeaseEpoch> leaderEpoch() {
+    public Optional<LeaseEpoch> leaderEpoch() {
         // A response to an earlier renewal may still be in flight, and would be measured from a
         // time before the suspension.
         if (clockWasSuspended
@@ -268,7 +270,7 @@ final class SimCoordinator {
      *
      * @param onSettled runs after the response, or when the outcome is declared unknown
      */
-    void propose(Command command, Runnable onSettled) {
+    public void propose(Command command, Runnable onSettled) {
         callMetadata(
                 command,
                 reply -> {
@@ -286,6 +288,16 @@ final class SimCoordinator {
     void suspect(ShardGroupId group, String uri) {
         monitor(group).on(new GroupMonitorCore.Event.Suspected(uri));
         sendToLeader(group, new GroupMonitorCore.Event.Suspected(uri));
+    }
+
+    /** Returns the member's response to the latest probe, or empty if there was none. */
+    public Optional<CandidateReport> currentReport(ShardGroupId group, MemberImage member) {
+        return monitor(group).currentReport(member);
+    }
+
+    /** Returns whether the latest probe of the URI got no response. */
+    public boolean isUnresponsive(ShardGroupId group, String uri) {
+        return monitor(group).isUnresponsive(uri);
     }
 
     private SimGroupMonitor monitor(ShardGroupId group) {
@@ -337,7 +349,16 @@ final class SimCoordinator {
                         .filter(member -> !member.equals(group.primary()) && member.bound())
                         .toList();
         if (others.isEmpty() || leaderEpoch().isEmpty()) return;
-        MemberImage candidate = others.get(random.below(others.size()));
+        switchOverIf(group, others.get(random.below(others.size())), _ -> true);
+    }
+
+    /** Starts a switchover to an in-sync member, unless another node responds at its address. */
+    public void switchOverTo(ShardGroupImage group, MemberImage candidate) {
+        switchOverIf(group, candidate, node -> node.identity().equals(candidate));
+    }
+
+    private void switchOverIf(
+            ShardGroupImage group, MemberImage candidate, Predicate<SimNode> accepted) {
         // As in the product, the candidate is probed first, and must have caught up since its last
         // restart.
         simulation.sendToNode(
@@ -352,7 +373,9 @@ final class SimCoordinator {
                                                 () ->
                                                         whenUp(
                                                                 () -> {
-                                                                    if (!report.unverified()) {
+                                                                    if (!report.unverified()
+                                                                            && accepted.test(
+                                                                                    node)) {
                                                                         beginSwitchOver(
                                                                                 group, candidate);
                                                                     }
@@ -363,7 +386,7 @@ final class SimCoordinator {
         simulation.sendToNode(address, group.primary().uri(), SimNode::handOver);
         world.trace(11, () -> address + " begins a switchover to " + candidate);
         for (int poll = 1; poll <= 20; poll++) {
-            schedule(poll * 100 * World.MILLI, () -> switchOver(group, candidate));
+            schedule(poll * 100L * World.MILLI, () -> switchOver(group, candidate));
         }
     }
 
@@ -419,7 +442,7 @@ final class SimCoordinator {
      * Simulates an operator's forced promotion, which accepts the loss of the writes that the
      * candidate lacks.
      */
-    void forcePromote(SimGroup group, MemberImage candidate) {
+    public void forcePromote(SimGroup group, MemberImage candidate) {
         leaderEpoch()
                 .ifPresent(
                         lease ->
@@ -509,6 +532,10 @@ final class SimCoordinator {
         return random.between(20 * World.MILLI, 120 * World.MILLI);
     }
 
+    public ClusterImage image() {
+        return image;
+    }
+
     /** Returns the group from this coordinator's image. */
     ShardGroupImage group(ShardGroupId id) {
         return image.group(id);
@@ -554,12 +581,12 @@ final class SimCoordinator {
         schedule(clock.until(nanos), work);
     }
 
-    void schedule(long delay, Runnable work) {
+    public void schedule(long delay, Runnable work) {
         long startedIncarnation = incarnation;
         world.schedule(delay, () -> runWhenAwake(work, startedIncarnation));
     }
 
-    private void scheduleEvery(long interval, Runnable work) {
+    public void scheduleEvery(long interval, Runnable work) {
         schedule(
                 interval,
                 () -> {

@@ -23,6 +23,11 @@ public final class SimGroup {
     private final Simulation simulation;
     private final List<String> addresses = new ArrayList<>();
 
+    /** Creates a group whose nodes are added later. */
+    SimGroup(Simulation simulation, ShardGroupId id) {
+        this(simulation, id, 'n', 0);
+    }
+
     /**
      * Creates a group.
      *
@@ -60,12 +65,12 @@ public final class SimGroup {
 
     void start(ReplicationSettings settings) {
         for (String address : addresses) {
-            nodes.add(new SimNode(simulation, this, address, settings));
+            nodes.add(new SimNode(simulation, this, "http://" + address, 0, settings));
         }
     }
 
     /** Returns the group from the current metadata. */
-    ShardGroupImage image() {
+    public ShardGroupImage image() {
         return simulation.metadata.image().group(id);
     }
 
@@ -94,7 +99,7 @@ public final class SimGroup {
     }
 
     /** Returns whether another in-sync member has all committed data intact. */
-    boolean hasIntactPeer(SimNode chosen) {
+    public boolean hasIntactPeer(SimNode chosen) {
         for (MemberImage member : image().activeMembers()) {
             SimNode node = simulation.node(member);
             if (node != null
@@ -135,7 +140,7 @@ public final class SimGroup {
                 && !node.disk.isRolledBack();
     }
 
-    boolean allApplied() {
+    public boolean allApplied() {
         return oracle.allApplied(nodes);
     }
 
@@ -144,12 +149,12 @@ public final class SimGroup {
      *
      * @return whether the group recovered without an operator
      */
-    boolean checkRecovered() {
+    public boolean checkRecovered() {
         ShardGroupImage group = image();
         @Nullable SimNode primary = simulation.node(group.primary());
         if (primary != null
                 && (!primary.identity().equals(group.primary())
-                        || primary.disk.rebuildMark() != null && !hasIntactPeer(primary))) {
+                        || (primary.disk.rebuildMark() != null && !hasIntactPeer(primary)))) {
             // The member lost its disk just as it was promoted to replace an unresponsive primary.
             // An operator must decide what may be lost.
             simulation.world.counts.waitingForOperators++;

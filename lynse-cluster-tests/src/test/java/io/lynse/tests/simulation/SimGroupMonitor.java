@@ -1,5 +1,6 @@
 package io.lynse.tests.simulation;
 
+import io.lynse.coordinator.failover.CandidateReport;
 import io.lynse.coordinator.failover.GroupMonitorCore;
 import io.lynse.coordinator.failover.LogReport;
 import io.lynse.coordinator.failover.Observation;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +35,8 @@ final class SimGroupMonitor {
     private final GroupMonitorCore core;
     // The latest report, by URI.
     private final Map<String, MemberReport> lastReports = new HashMap<>();
+    // The result of the latest probe, by URI.
+    private final Map<String, Observation> observations = new HashMap<>();
     private long nextTickAt = Long.MAX_VALUE;
     private long tickGeneration;
 
@@ -57,6 +61,20 @@ final class SimGroupMonitor {
             execute(action, group);
         }
         scheduleTick();
+    }
+
+    /** Returns the member's response to the latest probe, or empty if there was none. */
+    Optional<CandidateReport> currentReport(MemberImage member) {
+        return observations.get(member.uri()) instanceof Observation.Reported reported
+                        && member.is(reported.node())
+                ? Optional.of(reported.report())
+                : Optional.empty();
+    }
+
+    /** Returns whether the latest probe of the URI got no response. */
+    boolean isUnresponsive(String uri) {
+        Observation last = observations.get(uri);
+        return last != null && !(last instanceof Observation.Reported);
     }
 
     private void scheduleTick() {
@@ -104,10 +122,11 @@ final class SimGroupMonitor {
                 observation -> {
                     if (completed[0]) return;
                     completed[0] = true;
+                    observations.put(uri, observation);
                     on(new GroupMonitorCore.Event.Probed(uri, observation));
                 };
         if (simulation.network.isConnectionRefused(
-                coordinator.address, uri.substring("http://".length()))) {
+                coordinator.address, SimNetwork.addressOf(uri))) {
             coordinator.schedule(
                     World.MILLI,
                     () ->
@@ -151,8 +170,7 @@ final class SimGroupMonitor {
                 () -> complete.accept(new Observation.Unresponsive("no answer")));
     }
 
-    private io.lynse.coordinator.failover.CandidateReport toCandidateReport(
-            MemberReport report, ShardGroupImage group) {
+    private CandidateReport toCandidateReport(MemberReport report, ShardGroupImage group) {
         boolean isPrimary = report.leads() && report.seen().equals(group.epoch());
         boolean missesPrimary =
                 report.primaryRefusedConnection()
@@ -160,7 +178,7 @@ final class SimGroupMonitor {
         var log =
                 new LogReport(
                         report.lastEpoch(), report.last(), report.applied(), report.unverified());
-        return new io.lynse.coordinator.failover.CandidateReport(
+        return new CandidateReport(
                 isPrimary,
                 report.seen(),
                 report.led(),

@@ -3,11 +3,11 @@ package io.lynse.tests.simulation;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.Decision;
-import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MetadataRecord;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +34,7 @@ public final class SimMetadata {
     private final List<Consumer<ClusterImage>> watchers = new ArrayList<>();
     private final Runnable onChange;
     private final Consumer<MetadataRecord.PrimaryPromoted> onForcedPromotion;
+    private BiConsumer<Command, ClusterImage> auditor = (_, _) -> {};
     private ClusterImage image;
     private final int owners;
     private int stoppedOwners; // the number of stopped owners
@@ -75,12 +76,12 @@ public final class SimMetadata {
      * Stops one or more owners. If that loses the quorum, calls either fail immediately or time
      * out.
      */
-    void stopSome(RandomSource random) {
+    public void stopSome(RandomSource random) {
         stoppedOwners = 1 + random.below(owners);
         failsFast = random.chance(0.5);
     }
 
-    void startAll() {
+    public void startAll() {
         stoppedOwners = 0;
     }
 
@@ -100,6 +101,11 @@ public final class SimMetadata {
      */
     public void watch(Consumer<ClusterImage> watcher) {
         watchers.add(watcher);
+    }
+
+    /** Sets the check that receives each effective command, with the image before the command. */
+    public void audit(BiConsumer<Command, ClusterImage> check) {
+        auditor = check;
     }
 
     public void propose(Command command, Consumer<Reply> reply) {
@@ -169,7 +175,7 @@ public final class SimMetadata {
                     command + " under lease " + image.lease().epoch());
         }
         if (decision instanceof Decision.Accepted(List<MetadataRecord> records)) {
-            LeaseImage lease = image.lease();
+            ClusterImage before = image;
             for (MetadataRecord record : records) {
                 image = image.apply(record);
                 if (record instanceof MetadataRecord.PrimaryPromoted promoted) {
@@ -190,11 +196,12 @@ public final class SimMetadata {
                 }
             }
             if (!records.isEmpty()) {
-                if (image.lease().equals(lease)) {
+                if (image.lease().equals(before.lease())) {
                     world.trace(
                             image.metaEpoch(),
                             () -> "metadata: " + command + " -> " + image.groups().values());
                 }
+                auditor.accept(command, before);
                 onChange.run();
                 ClusterImage seen = image;
                 for (Consumer<ClusterImage> watcher : watchers) {

@@ -10,6 +10,8 @@ import java.util.Set;
 /**
  * A simulated network that delays, duplicates, reorders and drops messages. Connections to
  * processes that are down fail immediately.
+ *
+ * <p>An address is {@code MACHINE} or {@code MACHINE/MEMBER}. A partition is between machines.
  */
 public final class SimNetwork {
 
@@ -22,13 +24,13 @@ public final class SimNetwork {
     private final RandomSource random;
     private final Set<Link> cut = new HashSet<>();
     private final Map<Link, Long> lastDelivery = new HashMap<>();
-    private final Map<String, Process> processes = new HashMap<>();
+    private final Map<String, Endpoint> processes = new HashMap<>();
     private double loss;
     private double duplication;
     private double reordering;
 
     /** Reports whether a process is listening. */
-    public interface Process {
+    public interface Endpoint {
         boolean isListening();
     }
 
@@ -37,7 +39,17 @@ public final class SimNetwork {
         random = world.randomSource("network");
     }
 
-    public void register(String address, Process process) {
+    /** Returns a URI without its scheme. */
+    public static String addressOf(String uri) {
+        return uri.substring(uri.indexOf("://") + "://".length());
+    }
+
+    private static String machineOf(String address) {
+        int slash = address.indexOf('/');
+        return slash < 0 ? address : address.substring(0, slash);
+    }
+
+    public void register(String address, Endpoint process) {
         processes.put(address, process);
     }
 
@@ -65,15 +77,12 @@ public final class SimNetwork {
      * reachable, but no process listens.
      */
     boolean isConnectionRefused(String from, String to) {
-        Process process = processes.get(to);
-        return process != null
-                && !process.isListening()
-                && !cut.contains(new Link(from, to))
-                && !cut.contains(new Link(to, from));
+        Endpoint process = processes.get(to);
+        return process != null && !process.isListening() && !isCut(from, to) && !isCut(to, from);
     }
 
     public boolean isCut(String from, String to) {
-        return cut.contains(new Link(from, to));
+        return !cut.isEmpty() && cut.contains(new Link(machineOf(from), machineOf(to)));
     }
 
     /**
@@ -84,7 +93,7 @@ public final class SimNetwork {
     public void send(String from, String to, Runnable deliver) {
         world.counts.messages++;
         var link = new Link(from, to);
-        if (cut.contains(link) || random.chance(loss)) return;
+        if (isCut(from, to) || random.chance(loss)) return;
         for (int copies = random.chance(duplication) ? 2 : 1; copies > 0; copies--) {
             long at = world.now() + random.between(LATENCY_MIN, LATENCY_MAX);
             if (random.chance(reordering)) {
@@ -96,7 +105,7 @@ public final class SimNetwork {
             world.schedule(
                     at - world.now(),
                     () -> {
-                        if (!cut.contains(link)) deliver.run();
+                        if (!isCut(from, to)) deliver.run();
                     });
         }
     }

@@ -42,7 +42,7 @@ public final class SimNode {
 
     public final SimGroup group;
     public final String address;
-    final String uri;
+    public final String uri;
     private final Simulation simulation;
     private final World world;
     private final ReplicationSettings settings;
@@ -57,12 +57,23 @@ public final class SimNode {
     private long fsyncTimeMax = 5 * World.MILLI;
     private long applyTimeMax = World.MILLI;
 
-    SimNode(Simulation simulation, SimGroup group, String address, ReplicationSettings settings) {
+    /**
+     * Creates a node with an empty disk and starts it.
+     *
+     * @param usedIdentities the number of identities that earlier nodes at this URI may have used
+     */
+    SimNode(
+            Simulation simulation,
+            SimGroup group,
+            String uri,
+            int usedIdentities,
+            ReplicationSettings settings) {
         this.simulation = simulation;
         this.world = simulation.world;
         this.group = group;
-        this.address = address;
-        this.uri = "http://" + address;
+        this.address = SimNetwork.addressOf(uri);
+        this.uri = uri;
+        this.identities = usedIdentities;
         this.settings = settings;
         random = world.randomSource("node " + address);
         clock = new SimClock(world, address);
@@ -111,7 +122,7 @@ public final class SimNode {
 
     // ---- lifecycle
 
-    void start() {
+    public void start() {
         starts++;
         identitiesHeld.add(disk.node);
         clock.boot();
@@ -127,7 +138,7 @@ public final class SimNode {
         group.corruptionChecks.onStart(this, started.dataIntegrity());
     }
 
-    void crash() {
+    public void crash() {
         if (process == null) return;
         process.end();
         process = null;
@@ -193,7 +204,7 @@ public final class SimNode {
     /** Returns whether the node has lost committed entries, and so must not become the primary. */
     boolean lacksCommitted() {
         return disk.lacksPreviouslyDurableEntries()
-                || disk.isRolledBack() && !group.oracle.hasCommitted(disk);
+                || (disk.isRolledBack() && !group.oracle.hasCommitted(disk));
     }
 
     /** Returns whether the node's data is free of corruption, including undetected corruption. */
@@ -205,12 +216,12 @@ public final class SimNode {
         return process != null && process.isPaused();
     }
 
-    void pause() {
+    public void pause() {
         running().pause();
         trace(4, () -> "is paused");
     }
 
-    void resume() {
+    public void resume() {
         trace(5, () -> "goes on");
         running().resume();
     }
@@ -219,7 +230,7 @@ public final class SimNode {
         if (process != null) process.failDisk();
     }
 
-    void slowDisk(boolean slow) {
+    public void slowDisk(boolean slow) {
         fsyncTimeMax = slow ? 1_500 * World.MILLI : 5 * World.MILLI;
         applyTimeMax = slow ? 100 * World.MILLI : World.MILLI;
     }
@@ -240,7 +251,7 @@ public final class SimNode {
         if (process != null) process.probe(view, reply);
     }
 
-    void report(Consumer<MemberReport> reply) {
+    public void report(Consumer<MemberReport> reply) {
         if (process != null) process.report(reply);
     }
 

@@ -225,7 +225,8 @@ final class SimProcess {
                 MemberImage from = node.identity();
                 simulation.sendToNode(
                         node.address, to.uri(), receiver -> receiver.receive(from, message));
-                if (simulation.network.isConnectionRefused(node.address, host(to))) {
+                if (simulation.network.isConnectionRefused(
+                        node.address, SimNetwork.addressOf(to.uri()))) {
                     schedule(World.MILLI, () -> handle(new Event.ConnectionRefused(to)));
                 }
             }
@@ -446,9 +447,5 @@ final class SimProcess {
                 () -> {
                     if (!ended) whenAwake(work);
                 });
-    }
-
-    private static String host(MemberImage member) {
-        return member.uri().substring("http://".length());
     }
 }

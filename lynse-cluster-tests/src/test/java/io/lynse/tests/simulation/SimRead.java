@@ -97,7 +97,7 @@ final class SimRead {
         int number = ++attempt;
         target = member;
         if (simulation.network.isConnectionRefused(
-                coordinator.address, member.uri().substring("http://".length()))) {
+                coordinator.address, SimNetwork.addressOf(member.uri()))) {
             coordinator.suspect(group, member.uri());
             onFailure(number);
             return;

@@ -76,7 +76,7 @@ final class SimWrite {
     private void send(MemberImage primary, Epoch epoch) {
         int number = ++attempt;
         if (simulation.network.isConnectionRefused(
-                coordinator.address, primary.uri().substring("http://".length()))) {
+                coordinator.address, SimNetwork.addressOf(primary.uri()))) {
             coordinator.suspect(group, primary.uri());
             attempts =
                     attempts.onConnectFailed(

@@ -38,21 +38,22 @@ public final class Simulation {
     private static final long CRASH_FAILOVER_MAX = 1_200 * World.MILLI;
     private static final long HANG_FAILOVER_MAX = 3 * World.SECOND;
 
-    final World world;
-    final SimNetwork network;
-    final SimMetadata metadata;
+    public final World world;
+    public final SimNetwork network;
+    public final SimMetadata metadata;
     final CorruptionFaults corruption;
-    final PlantedBug bug;
+    public final PlantedBug bug;
     final double trimProbability;
     final Durability durability;
 
-    final List<SimGroup> groups = new ArrayList<>();
+    public final List<SimGroup> groups = new ArrayList<>();
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final List<SimCoordinator> coordinators = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final FaultScheduler faults;
     private final RandomSource crashRandom;
     private final RandomSource finalCheckRandom;
+    private int addedNodes;
     private double crashBetweenEffectsProbability;
 
     /**
@@ -127,6 +128,56 @@ public final class Simulation {
         corruption = new CorruptionFaults(this, List.copyOf(nodes.values()));
     }
 
+    /**
+     * Creates a cluster that has clients, but neither nodes nor coordinators. The caller adds them
+     * and injects the faults.
+     */
+    public Simulation(World world, PlantedBug bug, ClusterImage initial, int clientCount) {
+        this.world = world;
+        this.bug = bug;
+        network = new SimNetwork(world);
+        crashRandom = world.randomSource("crashes amid effects");
+        finalCheckRandom = world.randomSource("end");
+        trimProbability = 0.5;
+        durability = initial.durability();
+        initial.groups().keySet().forEach(id -> groups.add(new SimGroup(this, id)));
+        metadata =
+                new SimMetadata(
+                        world, bug, initial, this::checkInSyncMembers, this::onForcedPromotion);
+        for (int i = 0; i < clientCount; i++) {
+            clients.add(new SimClient(this, i + 1, 2 * groups.size()));
+        }
+        faults = new FaultScheduler(this, List.of(), List.of());
+        corruption = new CorruptionFaults(this, List.of());
+    }
+
+    /** Starts a node with an empty disk and a new identity. */
+    public SimNode addNode(ShardGroupId id, String uri) {
+        SimGroup group = group(id);
+        var node = new SimNode(this, group, uri, addedNodes++, settings(1_000));
+        group.nodes.add(node);
+        nodes.put(uri, node);
+        return node;
+    }
+
+    /** Stops a node and destroys its disk. */
+    public void removeNode(SimNode node) {
+        node.crash();
+        node.group.nodes.remove(node);
+        nodes.remove(node.uri);
+    }
+
+    /** Starts a coordinator. */
+    public SimCoordinator addCoordinator(String address) {
+        var coordinator = new SimCoordinator(this, address);
+        coordinators.add(coordinator);
+        return coordinator;
+    }
+
+    public int acknowledgedWrites() {
+        return groups.stream().mapToInt(group -> group.oracle.acknowledgedCount()).sum();
+    }
+
     private ReplicationSettings settings(int applyLagMax) {
         return new ReplicationSettings(
                 Duration.ofMillis(600),
@@ -153,11 +204,7 @@ public final class Simulation {
         var simulation = new Simulation(seed, bug, printTrace, Shape::random);
         simulation.run();
         return new Outcome(
-                simulation.world.hash(),
-                simulation.world.counts,
-                simulation.groups.stream()
-                        .mapToInt(group -> group.oracle.acknowledgedCount())
-                        .sum());
+                simulation.world.hash(), simulation.world.counts, simulation.acknowledgedWrites());
     }
 
     private void run() {
@@ -181,11 +228,11 @@ public final class Simulation {
         return groups.stream().filter(this::checkRecovered).toList();
     }
 
-    void runFor(long nanos) {
+    public void runFor(long nanos) {
         world.runUntil(world.now() + nanos);
     }
 
-    void stopClients() {
+    public void stopClients() {
         clients.forEach(SimClient::stop);
     }
 
@@ -266,7 +313,7 @@ public final class Simulation {
      * (rule 14 in docs/internals/replication-model.md), apart from a coordinator whose clock was
      * suspended.
      */
-    @Nullable SimCoordinator leader() {
+    public @Nullable SimCoordinator leader() {
         List<SimCoordinator> leading =
                 coordinators.stream()
                         .filter(coordinator -> coordinator.leaderEpoch().isPresent())
@@ -303,7 +350,7 @@ public final class Simulation {
     }
 
     /** Returns the node at the member's address, even if it has a different identity. */
-    @Nullable SimNode node(MemberImage member) {
+    public @Nullable SimNode node(MemberImage member) {
         return nodes.get(member.uri());
     }
 

@@ -27,18 +27,18 @@ public final class World {
 
     /** Event counts for the printed statistics. */
     public static final class Counts {
-        long events;
+        public long events;
         public long messages;
         public long operations;
         public long faults;
-        long promotions;
+        public long promotions;
         long writesOverGroups;
         long partialWrites; // a subset of writesOverGroups
         long copiedDisks;
         long restoredPrimaries; // primaries started on an old copy of their disk
-        long switchovers; // a subset of promotions
-        long forcedPromotions; // a subset of promotions
-        long writesLostByForcedPromotion; // acknowledged writes that forced promotions lost
+        public long switchovers; // a subset of promotions
+        public long forcedPromotions; // a subset of promotions
+        public long writesLostByForcedPromotion; // acknowledged writes that forced promotions lost
         long lostBranchReads; // reads at members that did not know of a forced promotion
         long leasesReleased; // because another coordinator could reach more nodes
         long staleReads; // default reads at a deposed primary, a documented exception
@@ -94,13 +94,13 @@ public final class World {
      * @param code the code that represents the event in the hash
      * @param text evaluated only if the trace is printed
      */
-    void trace(long code, Supplier<String> text) {
+    public void trace(long code, Supplier<String> text) {
         hash = (hash ^ now) * 0x100000001b3L;
         hash = (hash ^ code) * 0x100000001b3L;
         if (printTrace) System.out.printf("%10.3f ms  %s%n", now / 1e6, text.get());
     }
 
-    long hash() {
+    public long hash() {
         return hash;
     }
 }

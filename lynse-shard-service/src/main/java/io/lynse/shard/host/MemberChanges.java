@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 
 /** The members that a host must create and delete to match an image of its own cluster. */
-record MemberChanges(List<String> create, List<String> delete) {
+public record MemberChanges(List<String> create, List<String> delete) {
 
     /**
      * Compares an image with the hosted members. An image may predate a member. A missing member is
      * therefore deleted only if the image has already assigned its serial.
      */
-    static MemberChanges decide(
+    public static MemberChanges decide(
             ClusterImage image, Topology topology, String host, Set<String> hosted) {
         List<String> uris =
                 image.groups().values().stream()

@@ -2,9 +2,12 @@ package io.lynse.tests.simulation.bugs;
 
 import io.lynse.metadata.Durability;
 import io.lynse.tests.simulation.PlantedBug;
+import io.lynse.tests.simulation.Simulation;
+import io.lynse.tests.simulation.hosts.HostSimulation;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -88,5 +91,17 @@ final class PlantedBugs {
         ALL.put("aloneNotPromoted", ClusterBugs.AloneNotPromoted::new);
         ALL.put("noWitness", DiskBugs.NoWitness::new);
         ALL.put("noFloor", DiskBugs.NoFloor::new);
+        ALL.put("removedBeforeInSync", PlacementBugs.RemovedBeforeInSync::new);
+        ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
+    }
+
+    /** Runs one seed with the named bug, in the simulation that covers the bug. */
+    static void run(String name, long seed) {
+        PlantedBug bug = Objects.requireNonNull(ALL.get(name)).get();
+        if (bug instanceof PlacementBugs.OnHosts) {
+            HostSimulation.run(seed, bug, false);
+        } else {
+            Simulation.run(seed, bug, false);
+        }
     }
 }

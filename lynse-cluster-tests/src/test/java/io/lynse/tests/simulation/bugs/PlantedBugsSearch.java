@@ -2,8 +2,6 @@ package io.lynse.tests.simulation.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.tests.simulation.PlantedBug;
-import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,12 +10,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * Finds the first seed that detects each planted bug. Run it with {@code mvn -Pplanted-bugs
@@ -75,9 +71,8 @@ class PlantedBugsSearch {
     }
 
     private static void trySeed(String bug, long seed, Map<Long, String> found) {
-        Supplier<PlantedBug> planted = Objects.requireNonNull(PlantedBugs.ALL.get(bug));
         try {
-            Simulation.run(seed, planted.get(), false);
+            PlantedBugs.run(bug, seed);
         } catch (Violation violation) {
             found.put(seed, String.valueOf(violation.getMessage()));
         } catch (IllegalArgumentException | IllegalStateException internalCheck) {

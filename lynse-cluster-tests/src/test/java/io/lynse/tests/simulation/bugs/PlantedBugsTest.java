@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.tests.simulation.PlantedBug;
-import io.lynse.tests.simulation.Simulation;
 import io.lynse.tests.simulation.Violation;
 
 import org.junit.jupiter.api.Test;
@@ -14,8 +12,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 
 /** Checks that the simulation is effective: each planted bug is detected by a known seed. */
 class PlantedBugsTest {
@@ -125,7 +121,9 @@ class PlantedBugsTest {
                             "in-sync members have every acknowledged write"),
                     arguments("aloneNotPromoted", 21, "replicas are equal"),
                     arguments("noWitness", 41, "a member on an outdated disk is never the primary"),
-                    arguments("noFloor", 38, "a member on an outdated disk is never the primary"));
+                    arguments("noFloor", 38, "a member on an outdated disk is never the primary"),
+                    arguments("removedBeforeInSync", 5, "no move lowers the in-sync count"),
+                    arguments("memberNameReused", 1, "no false rollback is detected"));
 
     @Test
     void everyPlantedBugHasASeed() {
@@ -136,8 +134,7 @@ class PlantedBugsTest {
     @ParameterizedTest(name = "{0} by seed {1}: {2}")
     @FieldSource("DETECTING_SEEDS")
     void isFound(String bug, int seed, String invariant) {
-        Supplier<PlantedBug> planted = Objects.requireNonNull(PlantedBugs.ALL.get(bug));
-        assertThatThrownBy(() -> Simulation.run(seed, planted.get(), false))
+        assertThatThrownBy(() -> PlantedBugs.run(bug, seed))
                 .isInstanceOf(Violation.class)
                 .hasMessageStartingWith(invariant + ": ");
     }
