@@ -201,6 +201,8 @@ node:
   directMemory: 2g
   # Additional JVM options.
   javaOptions: ""
+  # Environment variables for equal nodes, including the shard node properties. They override `settings`.
+  settings: {}
   # CPU and memory for each node pod. In addition to the heap and direct memory, allow for request bodies, quantized
   # vectors and the page cache. See docs/reference/limits.md.
   resources:

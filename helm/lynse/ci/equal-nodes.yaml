@@ -8,6 +8,8 @@ auth:
 node:
   replicas: 5
   groups: 6
+  settings:
+    LYNSE_CATCH_UP_MB_PER_SEC: 50
   antiAffinity: hard
   podLabels:
     team: search

@@ -149,7 +149,7 @@ number.
 
 {{- /* Environment of all services. Arguments: root, service (values of shard, coordinator or node), minHeap. */ -}}
 {{- define "lynse.settings" -}}
-{{- range $name, $value := merge (dict) (default (dict) .service.settings) .root.Values.settings }}
+{{- range $name, $value := merge (dict) .service.settings .root.Values.settings }}
 - name: {{ $name }}
   value: {{ include "lynse.text" $value }}
 {{- end }}

@@ -76,7 +76,7 @@ class EqualNodesChartIT {
     }
 
     @Test
-    void nodesGetBothKeysAndTheSharedSettings() throws IOException {
+    void nodesGetBothKeysAndTheirSettings() throws IOException {
         JsonNode container = container(render());
         assertThat(
                         container
@@ -90,7 +90,9 @@ class EqualNodesChartIT {
                                                                 .asText())))
                 .containsEntry("LYNSE_API_KEY", "client-key")
                 .containsEntry("LYNSE_SHARD_API_KEY", "shard-key");
-        assertThat(ChartIT.variables(container)).containsEntry("LYNSE_LOG_LEVEL", "warn");
+        assertThat(ChartIT.variables(container))
+                .containsEntry("LYNSE_LOG_LEVEL", "warn")
+                .containsEntry("LYNSE_CATCH_UP_MB_PER_SEC", "50");
     }
 
     @Test
