@@ -22,8 +22,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -60,16 +59,12 @@ public final class ShardClients implements AutoCloseable {
     private final Map<NodeAddress, ManagedChannel> channels = new HashMap<>();
     private final Function<NodeAddress, ManagedChannel> channelFactory;
     private final HttpChannel.Resources http;
-    private final ExecutorService callbacks;
     private volatile Consumer<String> connectionLostListener = _ -> {};
 
     private ShardClients(
-            Function<NodeAddress, ManagedChannel> channelFactory,
-            HttpChannel.Resources http,
-            ExecutorService callbacks) {
+            Function<NodeAddress, ManagedChannel> channelFactory, HttpChannel.Resources http) {
         this.channelFactory = channelFactory;
         this.http = http;
-        this.callbacks = callbacks;
     }
 
     /**
@@ -79,7 +74,8 @@ public final class ShardClients implements AutoCloseable {
      * @param tls the trust settings for verifying node certificates
      */
     public static ShardClients overNetwork(@Nullable String apiKey, Tls tls) {
-        var callbacks = Executors.newVirtualThreadPerTaskExecutor();
+        // A channel runs callbacks after its shutdown, so this executor never rejects a task.
+        Executor callbacks = Thread::startVirtualThread;
         return new ShardClients(
                 node -> {
                     var builder =
@@ -100,16 +96,12 @@ public final class ShardClients implements AutoCloseable {
                     if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
                     return builder.build();
                 },
-                HttpChannel.Resources.create(apiKey, tls),
-                callbacks);
+                HttpChannel.Resources.create(apiKey, tls));
     }
 
     /** Creates clients on custom channels, for tests. */
     public static ShardClients overChannels(Function<NodeAddress, ManagedChannel> channels) {
-        return new ShardClients(
-                channels,
-                HttpChannel.Resources.create(null, Tls.NONE),
-                Executors.newVirtualThreadPerTaskExecutor());
+        return new ShardClients(channels, HttpChannel.Resources.create(null, Tls.NONE));
     }
 
     /**
@@ -209,7 +201,6 @@ public final class ShardClients implements AutoCloseable {
     public synchronized void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
         http.close();
-        callbacks.shutdownNow();
     }
 
     private static ClientInterceptor bearerTokenInterceptor(String apiKey) {
