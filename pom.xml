@@ -29,6 +29,8 @@
     <module>lynse-metadata</module>
     <module>lynse-storage</module>
     <module>lynse-engine</module>
+    <module>lynse-query</module>
+    <module>lynse-streams</module>
     <module>lynse-http</module>
     <module>lynse-shard-service</module>
     <module>lynse-coordinator-service</module>
@@ -54,6 +56,10 @@
     <exec-plugin.version>3.5.1</exec-plugin.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <aircompressor.version>3.4</aircompressor.version>
+    <hash4j.version>0.30.0</hash4j.version>
+    <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
+    <t-digest.version>3.3</t-digest.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
     <lucene.version>10.6.0</lucene.version>
@@ -90,6 +96,8 @@
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-query</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-coordinator-service</artifactId><version>${project.version}</version></dependency>
@@ -101,6 +109,10 @@
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-backward-codecs</artifactId><version>${lucene.version}</version></dependency>
       <dependency><groupId>org.antlr</groupId><artifactId>antlr4-runtime</artifactId><version>${antlr.version}</version></dependency>
+      <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
+      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
+      <dependency><groupId>com.tdunning</groupId><artifactId>t-digest</artifactId><version>${t-digest.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry-proto.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

@@ -40,11 +40,17 @@ record Layout(String root) {
                     Map.entry("metadata", Set.of()),
                     Map.entry("storage", Set.of()),
                     Map.entry("engine", Set.of("storage")),
-                    Map.entry("http", Set.of()),
-                    Map.entry("shard", Set.of("metadata", "storage", "engine", "http")),
-                    Map.entry("coordinator", Set.of("metadata", "http")),
+                    Map.entry("query", Set.of()),
+                    Map.entry("streams", Set.of("storage", "query")),
+                    Map.entry("http", Set.of("query")),
+                    Map.entry(
+                            "shard",
+                            Set.of("metadata", "storage", "engine", "query", "streams", "http")),
+                    Map.entry("coordinator", Set.of("metadata", "query", "http")),
                     Map.entry("node", Set.of("metadata", "http", "shard", "coordinator")),
-                    Map.entry("bench", Set.of("storage", "engine", "http", "shard")),
+                    Map.entry(
+                            "bench",
+                            Set.of("storage", "engine", "query", "streams", "http", "shard")),
                     Map.entry("cli", Set.of()));
 
     static Set<String> allowedDependencies(String module) {

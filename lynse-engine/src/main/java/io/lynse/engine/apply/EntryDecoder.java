@@ -61,7 +61,11 @@ public final class EntryDecoder {
      */
     public static boolean isUnknown(int type, int version) {
         EntryType known = EntryType.forNumber(type);
-        return known == null || known == EntryType.ENTRY_TYPE_UNSPECIFIED || version != VERSION;
+        return known == null
+                || known == EntryType.ENTRY_TYPE_UNSPECIFIED
+                || known == EntryType.APPEND_EVENTS
+                || known == EntryType.EXPIRE_BLOCKS
+                || version != VERSION;
     }
 
     public static DecodedEntry decode(int type, int version, ByteBuffer payload) {
@@ -149,6 +153,8 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
+            case APPEND_EVENTS, EXPIRE_BLOCKS ->
+                    throw new IllegalArgumentException("not an entry of a vector collection");
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("entry type is not set");
         };

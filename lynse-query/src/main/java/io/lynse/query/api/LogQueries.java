@@ -1,0 +1,40 @@
+package io.lynse.query.api;
+
+import io.lynse.model.Deadline;
+import io.lynse.query.source.FieldSummary;
+import io.lynse.query.source.StreamSummary;
+
+import java.util.List;
+
+/**
+ * Runs log queries over all shards. Thread-safe. Methods block, so callers run on virtual threads.
+ * Failures are thrown as {@link QueryException}.
+ */
+public interface LogQueries {
+    /** The sizes of the streams of one shard. */
+    record ShardStreams(String shard, List<StreamSummary> streams) {}
+
+    /** Checks the text of a query without running it. */
+    void validate(String text);
+
+    /**
+     * Runs a query, and passes its rows to the sink as they become available.
+     *
+     * @param limit Long.MAX_VALUE for all rows
+     */
+    QueryOutcome run(LogQuery query, long offset, long limit, RowSink sink, Deadline deadline);
+
+    /**
+     * Validates a live query and starts it. Empty text selects all events of all streams.
+     *
+     * @param catchUpCount how many stored matches to deliver first
+     * @param catchUpFromNanos the earliest time of such a match; live events are delivered
+     *     regardless of their time
+     */
+    TailSession tail(String text, int catchUpCount, long catchUpFromNanos);
+
+    List<ShardStreams> streams(Deadline deadline);
+
+    /** Returns the stored fields of all streams, with one element per name and type. */
+    List<FieldSummary> fields(Deadline deadline);
+}

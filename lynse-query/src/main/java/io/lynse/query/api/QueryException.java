@@ -1,0 +1,35 @@
+package io.lynse.query.api;
+
+import org.jspecify.annotations.Nullable;
+
+/** A query was rejected or has exceeded a limit. */
+public final class QueryException extends RuntimeException {
+    /** The names are the error codes of the HTTP API. */
+    public enum Code {
+        INVALID_QUERY,
+        QUERY_TOO_LARGE,
+        QUERY_MEMORY_EXCEEDED,
+        UNSUPPORTED_COMMAND,
+        SHARDS_UNAVAILABLE,
+        QUERY_TIMEOUT,
+        TOO_MANY_REQUESTS
+    }
+
+    private final Code code;
+    private final @Nullable String suggestion;
+
+    public QueryException(Code code, String message, @Nullable String suggestion) {
+        super(message);
+        this.code = code;
+        this.suggestion = suggestion;
+    }
+
+    public Code code() {
+        return code;
+    }
+
+    /** Returns what the user can change, or null. */
+    public @Nullable String suggestion() {
+        return suggestion;
+    }
+}

@@ -1,0 +1,152 @@
+package io.lynse.query.event;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+/**
+ * An immutable sequence of encoded events of one stream. Batches are part of log entries, so the
+ * format must stay readable. Numbers are unsigned LEB128 varints unless stated otherwise.
+ *
+ * <pre>
+ * batch  = nameCount { length name } eventCount { event }
+ * event  = time (8 bytes, little-endian nanoseconds)  rawLength raw  fieldCount { field }
+ * field  = tag length ( offset | text )
+ * tag    = nameIndex * 8 + inRaw * 4 + code of the FieldType
+ * </pre>
+ *
+ * If {@code inRaw} is 1, the text is the slice of the raw line at {@code offset}. Otherwise the
+ * text follows.
+ */
+public final class EventBatch {
+    static final int IN_RAW = 4;
+    static final int TAG_BITS = 3;
+
+    private final byte[] bytes;
+    private final String[] names;
+    private final int count;
+    private final int eventsOffset;
+    private long rawBytes;
+    private long minTimeNanos = Long.MAX_VALUE;
+    private long maxTimeNanos = Long.MIN_VALUE;
+
+    private EventBatch(byte[] bytes) {
+        this.bytes = bytes;
+        var in = new Reader(0);
+        names = new String[in.length()];
+        for (int i = 0; i < names.length; i++) {
+            int length = in.length();
+            names[i] = new String(bytes, in.skip(length), length, StandardCharsets.UTF_8);
+        }
+        count = in.length();
+        eventsOffset = in.position;
+        var event = new LogEvent();
+        while (in.next(event)) {
+            rawBytes += event.rawLength();
+            minTimeNanos = Math.min(minTimeNanos, event.timeNanos());
+            maxTimeNanos = Math.max(maxTimeNanos, event.timeNanos());
+        }
+        if (in.position != bytes.length) throw malformed("bytes follow the last event");
+    }
+
+    /**
+     * Verifies the structure of a batch. The array is not copied, and must not be modified.
+     *
+     * @throws IllegalArgumentException if the batch is malformed
+     */
+    public static EventBatch parse(byte[] bytes) {
+        try {
+            return new EventBatch(bytes);
+        } catch (IndexOutOfBoundsException truncated) {
+            throw malformed("a length or an index is out of range");
+        }
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Returns the total length of the raw lines. */
+    public long rawBytes() {
+        return rawBytes;
+    }
+
+    public int encodedBytes() {
+        return bytes.length;
+    }
+
+    public long minTimeNanos() {
+        return minTimeNanos;
+    }
+
+    public long maxTimeNanos() {
+        return maxTimeNanos;
+    }
+
+    public Reader reader() {
+        return new Reader(eventsOffset);
+    }
+
+    /** Reads the events in order. Not thread-safe. */
+    public final class Reader {
+        private int position;
+        private int read;
+
+        private Reader(int position) {
+            this.position = position;
+        }
+
+        /** Fills {@code event} with the next event. Returns false at the end of the batch. */
+        public boolean next(LogEvent event) {
+            if (read == count) return false;
+            read++;
+            long time = 0;
+            for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE)
+                time |= (bytes[position++] & 0xFFL) << shift;
+            int rawLength = length();
+            int rawOffset = skip(rawLength);
+            event.reset(bytes, rawOffset, rawLength).setTime(time);
+            for (int fields = length(); fields > 0; fields--) {
+                int tag = varint();
+                int length = varint();
+                int offset =
+                        (tag & IN_RAW) == 0
+                                ? skip(length)
+                                : rawOffset
+                                        + Objects.checkFromIndexSize(varint(), length, rawLength);
+                event.add(
+                        names[tag >>> TAG_BITS],
+                        FieldType.of(tag & (IN_RAW - 1)),
+                        bytes,
+                        offset,
+                        length);
+            }
+            return true;
+        }
+
+        /** Returns the position before the skipped bytes. */
+        private int skip(int length) {
+            int start = Objects.checkFromIndexSize(position, length, bytes.length);
+            position += length;
+            return start;
+        }
+
+        /** Reads a length or a count, which cannot exceed the size of the batch. */
+        private int length() {
+            return Objects.checkIndex(varint(), bytes.length + 1);
+        }
+
+        private int varint() {
+            int value = 0;
+            for (int shift = 0; shift < Integer.SIZE; shift += 7) {
+                byte next = bytes[position++];
+                value |= (next & 0x7F) << shift;
+                if (next >= 0) return value;
+            }
+            throw malformed("a number is too long");
+        }
+    }
+
+    private static IllegalArgumentException malformed(String reason) {
+        return new IllegalArgumentException("malformed event batch: " + reason);
+    }
+}

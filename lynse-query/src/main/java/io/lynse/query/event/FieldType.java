@@ -1,0 +1,47 @@
+package io.lynse.query.event;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The type of a stored field. Every value is stored as its type and its UTF-8 text, so that a value
+ * can be a slice of the raw line. The codes are stored on disk, and must not change.
+ */
+public enum FieldType {
+    STRING,
+    /** The text is a 64-bit decimal integer without a plus sign or leading zeros. */
+    LONG,
+    /** The text is a JSON number with a finite value. */
+    DOUBLE,
+    /** The text is {@code true} or {@code false}. */
+    BOOLEAN;
+
+    private static final FieldType[] ALL = values();
+
+    /**
+     * Returns the type with the given {@link #code}.
+     *
+     * @throws IllegalArgumentException if no type has this code
+     */
+    public static FieldType of(int code) {
+        if (code < 0 || code >= ALL.length)
+            throw new IllegalArgumentException("unknown field type " + code);
+        return ALL[code];
+    }
+
+    /** Returns the number that stands for this type on disk, from 0 to 3. */
+    @SuppressWarnings("EnumOrdinal")
+    public int code() {
+        return ordinal();
+    }
+
+    /** Returns the String, Long, Double or Boolean that the text stands for. */
+    public Object decode(byte[] bytes, int offset, int length) {
+        var text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+        return switch (this) {
+            case STRING -> text;
+            case LONG -> Long.valueOf(text);
+            case DOUBLE -> Double.valueOf(text);
+            case BOOLEAN -> Boolean.valueOf(text);
+        };
+    }
+}

@@ -1,0 +1,179 @@
+package io.lynse.query.event;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * One log event: a time, a raw line and named fields. An instance is a mutable buffer that is
+ * reused from event to event, and it refers to the caller's byte arrays without copying them. All
+ * text must be valid UTF-8. Not thread-safe.
+ *
+ * <p>{@link #HOST}, {@link #SOURCE} and {@link #SOURCE_TYPE} are ordinary string fields. {@link
+ * #TIME}, {@link #RAW} and {@link #INDEX} are never fields.
+ */
+public final class LogEvent {
+    public static final String TIME = "_time";
+    public static final String RAW = "_raw";
+    public static final String INDEX = "index";
+    public static final String HOST = "host";
+    public static final String SOURCE = "_source";
+    public static final String SOURCE_TYPE = "_sourcetype";
+
+    /** Up to this many fields, a linear search for a name is faster than a hash table. */
+    private static final int LINEAR_SEARCH_FIELDS_MAX = 32;
+
+    /** One field. Its text is a slice of {@link #bytes}, which may be the array of the raw line. */
+    public static final class Field {
+        private String name = "";
+        private FieldType type = FieldType.STRING;
+        private byte[] bytes = new byte[0];
+        private int offset;
+        private int length;
+
+        public String name() {
+            return name;
+        }
+
+        public FieldType type() {
+            return type;
+        }
+
+        public byte[] bytes() {
+            return bytes;
+        }
+
+        public int offset() {
+            return offset;
+        }
+
+        public int length() {
+            return length;
+        }
+
+        public Object value() {
+            return type.decode(bytes, offset, length);
+        }
+    }
+
+    private final List<Field> fields = new ArrayList<>();
+    private final Map<String, Field> byName = new HashMap<>();
+    private int fieldCount;
+    private long timeNanos;
+    private byte[] raw = new byte[0];
+    private int rawOffset;
+    private int rawLength;
+
+    /** Starts a new event with the given raw line, no fields and time 0. */
+    public LogEvent reset(byte[] bytes, int offset, int length) {
+        raw = bytes;
+        rawOffset = offset;
+        rawLength = length;
+        timeNanos = 0;
+        fieldCount = 0;
+        byName.clear();
+        return this;
+    }
+
+    public LogEvent reset(String line) {
+        byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+        return reset(bytes, 0, bytes.length);
+    }
+
+    /** Sets the time, in nanoseconds since the Unix epoch. */
+    public LogEvent setTime(long nanos) {
+        timeNanos = nanos;
+        return this;
+    }
+
+    /** Adds a field, or replaces the field with this name. */
+    public LogEvent set(String name, FieldType type, byte[] bytes, int offset, int length) {
+        Field existing = find(name);
+        assign(existing == null ? newField(name) : existing, type, bytes, offset, length);
+        return this;
+    }
+
+    public LogEvent set(String name, FieldType type, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return set(name, type, bytes, 0, bytes.length);
+    }
+
+    /** Adds a field whose name is known to be unused. */
+    void add(String name, FieldType type, byte[] bytes, int offset, int length) {
+        assign(newField(name), type, bytes, offset, length);
+    }
+
+    private Field newField(String name) {
+        if (fieldCount == fields.size()) fields.add(new Field());
+        Field field = fields.get(fieldCount++);
+        field.name = name;
+        return field;
+    }
+
+    private static void assign(Field field, FieldType type, byte[] bytes, int offset, int length) {
+        field.type = type;
+        field.bytes = bytes;
+        field.offset = offset;
+        field.length = length;
+    }
+
+    public @Nullable Field find(String name) {
+        if (fieldCount > LINEAR_SEARCH_FIELDS_MAX) {
+            for (int i = byName.size(); i < fieldCount; i++)
+                byName.put(fields.get(i).name, fields.get(i));
+            return byName.get(name);
+        }
+        int hash = name.hashCode();
+        for (int i = 0; i < fieldCount; i++) {
+            Field field = fields.get(i);
+            if (field.name.hashCode() == hash && field.name.equals(name)) return field;
+        }
+        return null;
+    }
+
+    public int fieldCount() {
+        return fieldCount;
+    }
+
+    public Field field(int index) {
+        return fields.get(Objects.checkIndex(index, fieldCount));
+    }
+
+    /**
+     * Returns the field's offset from the start of the raw line, or -1 if its text is not a slice
+     * of the raw line.
+     */
+    @SuppressWarnings("ReferenceEquality") // a slice shares the array
+    public int offsetInRaw(Field field) {
+        boolean inside =
+                field.bytes == raw
+                        && field.offset >= rawOffset
+                        && field.offset + field.length <= rawOffset + rawLength;
+        return inside ? field.offset - rawOffset : -1;
+    }
+
+    public long timeNanos() {
+        return timeNanos;
+    }
+
+    public byte[] rawBytes() {
+        return raw;
+    }
+
+    public int rawOffset() {
+        return rawOffset;
+    }
+
+    public int rawLength() {
+        return rawLength;
+    }
+
+    public String raw() {
+        return new String(raw, rawOffset, rawLength, StandardCharsets.UTF_8);
+    }
+}

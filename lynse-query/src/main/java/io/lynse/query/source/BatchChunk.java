@@ -1,0 +1,60 @@
+package io.lynse.query.source;
+
+import io.lynse.query.event.EventBatch;
+
+import java.util.List;
+
+/**
+ * A chunk that reads encoded batches directly. It serves the events that are not in a segment yet.
+ */
+public final class BatchChunk implements EventChunk {
+    /** A batch that is not empty, with the sequence number of its first event. */
+    public record Numbered(long firstSequence, EventBatch batch) {}
+
+    private final List<Numbered> batches;
+    private final int size;
+    private final long minTimeNanos;
+    private final long maxTimeNanos;
+
+    /**
+     * @param batches at least one, in the order of their sequence numbers
+     */
+    public BatchChunk(List<Numbered> batches) {
+        this.batches = List.copyOf(batches);
+        size = batches.stream().mapToInt(each -> each.batch.count()).sum();
+        minTimeNanos =
+                batches.stream().mapToLong(each -> each.batch.minTimeNanos()).min().orElseThrow();
+        maxTimeNanos =
+                batches.stream().mapToLong(each -> each.batch.maxTimeNanos()).max().orElseThrow();
+    }
+
+    @Override
+    public int size() {
+        return size;
+    }
+
+    @Override
+    public long minTimeNanos() {
+        return minTimeNanos;
+    }
+
+    @Override
+    public long maxTimeNanos() {
+        return maxTimeNanos;
+    }
+
+    @Override
+    public long firstSequence() {
+        return batches.getFirst().firstSequence;
+    }
+
+    @Override
+    public long lastSequence() {
+        return batches.getLast().firstSequence + batches.getLast().batch.count() - 1;
+    }
+
+    @Override
+    public ChunkReader open() {
+        return new BatchChunkReader(batches, size);
+    }
+}

@@ -1,0 +1,21 @@
+package io.lynse.query.source;
+
+/**
+ * A few thousand events of one stream, in the order of their sequence numbers. The chunk itself is
+ * a small, immutable description, and its methods other than {@link #open} read no data.
+ */
+public interface EventChunk {
+    /** Returns the number of events, which is at least 1. */
+    int size();
+
+    long minTimeNanos();
+
+    long maxTimeNanos();
+
+    long firstSequence();
+
+    long lastSequence();
+
+    /** Returns a reader for one thread. It is valid until the snapshot is closed. */
+    ChunkReader open();
+}

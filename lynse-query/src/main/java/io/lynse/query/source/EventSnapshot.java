@@ -1,0 +1,35 @@
+package io.lynse.query.source;
+
+import java.util.List;
+
+/**
+ * An immutable view of the events of one replica. Its files stay readable until it is closed.
+ * Thread-safe.
+ */
+public interface EventSnapshot extends AutoCloseable {
+    /** Returns the sequence number of the last applied event, or 0 if there is none. */
+    long lastSequence();
+
+    /**
+     * Returns a value that differs between any two snapshots of this process that have different
+     * events. It is a key for cached results.
+     */
+    long version();
+
+    /** Returns all streams, sorted by name. A stream remains after its events have expired. */
+    List<StreamSummary> streams();
+
+    /**
+     * Returns the chunks of a stream that can have events in both ranges, in no particular order.
+     * An unknown stream has none. Throws Unavailable if one of the files is corrupt.
+     *
+     * @param minTimeNanos inclusive
+     * @param maxTimeNanos inclusive
+     * @param afterSequence only events with a higher sequence number are of interest
+     */
+    List<EventChunk> chunks(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence);
+
+    @Override
+    void close();
+}
