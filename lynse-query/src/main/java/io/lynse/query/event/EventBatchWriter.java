@@ -47,6 +47,11 @@ public final class EventBatchWriter {
         return count;
     }
 
+    /** Returns the number of distinct field names. */
+    public int nameCount() {
+        return nameIndexes.size();
+    }
+
     /** Returns the size of the batch so far, without its two counts. */
     public int size() {
         return names.size + events.size;

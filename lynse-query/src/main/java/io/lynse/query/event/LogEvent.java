@@ -4,10 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * One log event: a time, a raw line and named fields. An instance is a mutable buffer that is
@@ -106,6 +108,18 @@ public final class LogEvent {
     /** Adds a field whose name is known to be unused. */
     void add(String name, FieldType type, byte[] bytes, int offset, int length) {
         assign(newField(name), type, bytes, offset, length);
+    }
+
+    /** Removes the matching fields. The others keep their order. */
+    public void removeIf(Predicate<Field> unwanted) {
+        int kept = 0;
+        for (int i = 0; i < fieldCount; i++) {
+            if (unwanted.test(fields.get(i))) continue;
+            if (kept != i) Collections.swap(fields, kept, i);
+            kept++;
+        }
+        if (kept < fieldCount) byName.clear();
+        fieldCount = kept;
     }
 
     private Field newField(String name) {
