@@ -1,0 +1,121 @@
+package io.lynse.query.expression;
+
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.FieldColumn;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A mutable, reusable row. It is either a stored event, which is read on demand and overlaid with
+ * changes, or only plain values. Not thread-safe.
+ *
+ * <p>{@code source} and {@code sourcetype} are aliases of {@code _source} and {@code _sourcetype},
+ * unless a command has created a field with the name of the alias.
+ */
+public final class Row {
+    /** A null value hides the stored field. */
+    private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
+
+    private @Nullable ChunkReader reader;
+    private String stream = "";
+    private int position;
+
+    /** Returns the built-in field that an alias stands for, or else the name itself. */
+    public static String resolveAlias(String field) {
+        return switch (field) {
+            case "source" -> LogEvent.SOURCE;
+            case "sourcetype" -> LogEvent.SOURCE_TYPE;
+            default -> field;
+        };
+    }
+
+    /**
+     * Returns the name of the chunk column that holds a field of an unmodified event. Returns null
+     * for {@code _time}, {@code _raw} and {@code index}, which are not columns.
+     */
+    public static @Nullable String columnName(String field) {
+        return switch (field) {
+            case LogEvent.TIME, LogEvent.RAW, LogEvent.INDEX -> null;
+            default -> resolveAlias(field);
+        };
+    }
+
+    /** Makes this row the unmodified event at a position of a chunk. */
+    public Row reset(String stream, ChunkReader reader, int position) {
+        this.stream = stream;
+        this.reader = reader;
+        this.position = position;
+        if (!values.isEmpty()) values.clear();
+        return this;
+    }
+
+    /** Makes this row a copy of plain values. */
+    public Row reset(Map<String, ? extends @Nullable Object> fields) {
+        reader = null;
+        values.clear();
+        values.putAll(fields);
+        return this;
+    }
+
+    public @Nullable Object get(String field) {
+        if (!values.isEmpty()) {
+            String name = values.containsKey(field) ? field : resolveAlias(field);
+            if (values.containsKey(name)) return values.get(name);
+        }
+        if (reader == null) return null;
+        return switch (field) {
+            case LogEvent.TIME -> Values.instant(reader.timesNanos()[position]);
+            case LogEvent.RAW -> reader.raw(position);
+            case LogEvent.INDEX -> stream;
+            default -> {
+                FieldColumn column = reader.column(resolveAlias(field));
+                yield column == null ? null : column.value(column.code(position));
+            }
+        };
+    }
+
+    /** Returns whether the field still has the value of the stored event. */
+    public boolean isUnmodified(String field) {
+        return reader != null
+                && !values.containsKey(field)
+                && !values.containsKey(resolveAlias(field));
+    }
+
+    public void set(String field, @Nullable Object value) {
+        values.put(field, value);
+    }
+
+    /** Removes the field that {@link #get} reads for this name. */
+    public void remove(String field) {
+        values.put(values.containsKey(field) ? field : resolveAlias(field), null);
+    }
+
+    /** Keeps only the given fields, in the given order. */
+    public void retain(List<String> fields) {
+        var kept = new LinkedHashMap<String, @Nullable Object>();
+        for (String field : fields) kept.put(field, get(field));
+        reset(kept);
+    }
+
+    /** Returns the fields that are not null, in output order, in a new map. */
+    public Map<String, Object> toMap() {
+        var fields = new LinkedHashMap<String, Object>();
+        if (reader != null) {
+            fields.put(LogEvent.TIME, Values.instant(reader.timesNanos()[position]));
+            fields.put(LogEvent.RAW, reader.raw(position));
+            fields.put(LogEvent.INDEX, stream);
+            fields.putAll(reader.fields(position));
+        }
+        values.forEach(
+                (name, value) -> {
+                    if (value == null) fields.remove(name);
+                    else fields.put(name, value);
+                });
+        return fields;
+    }
+}

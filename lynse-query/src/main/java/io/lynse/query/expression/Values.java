@@ -1,0 +1,198 @@
+package io.lynse.query.expression;
+
+import io.lynse.query.syntax.ComparisonOperator;
+import io.lynse.query.syntax.DecimalText;
+
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Conversions and comparisons of values. A value is a String, Long, finite Double, Boolean,
+ * Instant, or a List of these.
+ */
+public final class Values {
+    static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** The epoch second at which the year 10000 starts. */
+    private static final double SECONDS_MAX = 253_402_300_800.0;
+
+    private Values() {}
+
+    /**
+     * Returns a number or a numeric string as a Long or a Double, a time as epoch seconds, and null
+     * for any other value.
+     */
+    public static @Nullable Number number(@Nullable Object value) {
+        if (value instanceof Number number) return number;
+        if (value instanceof String text) return DecimalText.parse(text);
+        if (!(value instanceof Instant time)) return null;
+        if (time.getNano() == 0) return time.getEpochSecond();
+        return BigDecimal.valueOf(time.getNano(), 9)
+                .add(BigDecimal.valueOf(time.getEpochSecond()))
+                .doubleValue();
+    }
+
+    /** Converts a time, a number of epoch seconds or an RFC 3339 string. Others give null. */
+    public static @Nullable Instant time(@Nullable Object value) {
+        if (value instanceof Instant time) return time;
+        Number seconds = number(value);
+        if (seconds == null) return value instanceof String text ? parseTime(text) : null;
+        if (Math.abs(seconds.doubleValue()) >= SECONDS_MAX) return null;
+        BigDecimal exact = decimal(seconds);
+        BigDecimal whole = exact.setScale(0, RoundingMode.FLOOR);
+        return Instant.ofEpochSecond(
+                whole.longValue(), exact.subtract(whole).movePointRight(9).longValue());
+    }
+
+    private static @Nullable Instant parseTime(String text) {
+        if (text.length() < "2000-01-01T00:00Z".length() || text.charAt(4) != '-') return null;
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException notATime) {
+            return null;
+        }
+    }
+
+    /** Returns the time that is {@code nanos} after the Unix epoch. */
+    public static Instant instant(long nanos) {
+        return Instant.ofEpochSecond(0, nanos);
+    }
+
+    /** Returns the shortest decimal number that converts back to the same Long or Double. */
+    static BigDecimal decimal(Number number) {
+        return number instanceof Long whole
+                ? BigDecimal.valueOf(whole)
+                : BigDecimal.valueOf(number.doubleValue());
+    }
+
+    /** Returns the text of a value. A double that is a whole number has no fraction. */
+    public static String text(Object value) {
+        return switch (value) {
+            case String text -> text;
+            case Double number -> doubleText(number);
+            case List<?> list ->
+                    list.stream().map(Values::text).collect(Collectors.joining(",", "[", "]"));
+            default -> value.toString();
+        };
+    }
+
+    private static String doubleText(double number) {
+        double size = Math.abs(number);
+        boolean plain = size == 0 || (size >= 1e-7 && size < 1e21);
+        return plain
+                ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
+                : Double.toString(number);
+    }
+
+    /**
+     * Returns a key that is equal for the values of one group. A number groups with the string of
+     * the same spelling.
+     */
+    public static @Nullable Object groupKey(@Nullable Object value) {
+        return value == null || value instanceof Instant ? value : text(value);
+    }
+
+    /** Applies a comparison of the query language. Returns null if the result is unknown. */
+    public static @Nullable Boolean compare(
+            @Nullable Object left, ComparisonOperator operator, @Nullable Object right) {
+        if (left == null || right == null) return null;
+        if (left instanceof Instant || right instanceof Instant) {
+            Instant leftTime = time(left);
+            Instant rightTime = time(right);
+            if (leftTime != null && rightTime != null)
+                return operator.accepts(leftTime.compareTo(rightTime));
+        }
+        Number leftNumber = number(left);
+        Number rightNumber = number(right);
+        if (leftNumber != null && rightNumber != null)
+            return operator.accepts(compareNumbers(leftNumber, rightNumber));
+        if (leftNumber == null && rightNumber == null)
+            return operator.accepts(compareText(text(left), text(right)));
+        if (operator == ComparisonOperator.EQUAL) return false;
+        return operator == ComparisonOperator.NOT_EQUAL ? true : null;
+    }
+
+    /**
+     * Compares in the total order of {@code sort}: numbers and numeric strings, then times, then
+     * text. Null is last in both directions.
+     */
+    public static int compareForSort(
+            @Nullable Object left, @Nullable Object right, boolean descending) {
+        if (left == null || right == null) return Boolean.compare(left == null, right == null);
+        Object first = sortKey(descending ? right : left);
+        Object second = sortKey(descending ? left : right);
+        if (first instanceof Number a && second instanceof Number b) return compareNumbers(a, b);
+        if (first instanceof Instant a && second instanceof Instant b) return a.compareTo(b);
+        if (first instanceof String a && second instanceof String b) return compareText(a, b);
+        return Integer.compare(sortRank(first), sortRank(second));
+    }
+
+    /** Returns a Number, Instant or String that sorts like the value, but needs no conversion. */
+    public static Object sortKey(Object value) {
+        if (value instanceof Instant) return value;
+        Number number = number(value);
+        return number != null ? number : text(value);
+    }
+
+    private static int sortRank(Object key) {
+        if (key instanceof Number) return 0;
+        return key instanceof Instant ? 1 : 2;
+    }
+
+    /** Compares Longs and Doubles exactly, also beyond the 53 bits that a double can hold. */
+    public static int compareNumbers(Number left, Number right) {
+        if (left instanceof Long a && right instanceof Long b) return Long.compare(a, b);
+        double a = left.doubleValue();
+        double b = right.doubleValue();
+        if (a != b) return a < b ? -1 : 1;
+        if (left instanceof Long whole) return b >= 0x1p63 ? -1 : Long.compare(whole, (long) b);
+        if (right instanceof Long whole) return a >= 0x1p63 ? 1 : Long.compare((long) a, whole);
+        return 0;
+    }
+
+    /** Compares by code point. {@link String#compareTo} differs for supplementary characters. */
+    public static int compareText(String left, String right) {
+        int common = Math.min(left.length(), right.length());
+        for (int i = 0; i < common; i++) {
+            char a = left.charAt(i);
+            char b = right.charAt(i);
+            if (a == b) continue;
+            int bySize = Boolean.compare(Character.isSurrogate(a), Character.isSurrogate(b));
+            return bySize != 0 ? bySize : a - b;
+        }
+        return left.length() - right.length();
+    }
+
+    /**
+     * Returns the start of the bucket that contains the value, or null for text. Buckets align to
+     * the epoch. A number is treated as seconds, and gives a number.
+     */
+    public static @Nullable Object bin(@Nullable Object value, long spanNanos) {
+        Number number = value instanceof Instant ? null : number(value);
+        if (number != null) {
+            BigDecimal span = BigDecimal.valueOf(spanNanos, 9);
+            BigDecimal start = decimal(number).divide(span, 0, RoundingMode.FLOOR).multiply(span);
+            return DecimalText.parse(start.stripTrailingZeros().toPlainString());
+        }
+        Instant time = time(value);
+        if (time == null) return null;
+        if (spanNanos % NANOS_PER_SECOND == 0) {
+            long seconds = time.getEpochSecond();
+            return Instant.ofEpochSecond(
+                    seconds - Math.floorMod(seconds, spanNanos / NANOS_PER_SECOND));
+        }
+        long excess =
+                BigDecimal.valueOf(time.getEpochSecond(), -9)
+                        .add(BigDecimal.valueOf(time.getNano()))
+                        .remainder(BigDecimal.valueOf(spanNanos))
+                        .longValue();
+        return time.minusNanos(Math.floorMod(excess, spanNanos));
+    }
+}

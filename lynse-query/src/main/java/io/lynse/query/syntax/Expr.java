@@ -1,0 +1,33 @@
+package io.lynse.query.syntax;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** An expression. Chains of operators are lists, so only explicit nesting makes the tree deep. */
+public sealed interface Expr {
+    /** The value is a String, Long, Double, Boolean or null. */
+    record Literal(@Nullable Object value) implements Expr {}
+
+    record Field(String name) implements Expr {}
+
+    record Or(List<Expr> operands) implements Expr {}
+
+    record And(List<Expr> operands) implements Expr {}
+
+    record Not(Expr operand) implements Expr {}
+
+    record Compare(Expr left, ComparisonOperator operator, Expr right) implements Expr {}
+
+    record Like(Expr value, Expr pattern) implements Expr {}
+
+    record In(Expr value, List<Expr> options) implements Expr {}
+
+    /** Applies the steps to {@code first}, from left to right. */
+    record Calculate(Expr first, List<Step> steps) implements Expr {}
+
+    /** The operator is one of {@code + - * / %}. */
+    record Step(char operator, Expr operand) {}
+
+    record Call(ScalarFunction function, List<Expr> arguments) implements Expr {}
+}
