@@ -1,0 +1,57 @@
+package io.lynse.streams.segment;
+
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
+
+import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.FieldType;
+import io.lynse.query.event.LogEvent;
+
+/**
+ * A 64-bit hash of an event's sequence number, time, raw line and fields. Replicas compare the sum
+ * of the hashes, which does not depend on how the events are divided into batches, chunks or files.
+ * Sums are stored on disk, so the function must not change.
+ */
+public final class EventHash {
+    private static final Hasher64 XXH3 = Hashing.xxh3_64();
+
+    private EventHash() {}
+
+    /** Returns the sum of the hashes of a batch's events. */
+    public static long sum(long firstSequence, EventBatch batch) {
+        var event = new LogEvent();
+        long sum = 0;
+        long sequence = firstSequence;
+        for (EventBatch.Reader in = batch.reader(); in.next(event); ) sum += of(sequence++, event);
+        return sum;
+    }
+
+    public static long of(long sequence, LogEvent event) {
+        long fields = 0;
+        for (int i = 0; i < event.fieldCount(); i++) {
+            LogEvent.Field field = event.field(i);
+            long text = ofText(field.bytes(), field.offset(), field.length());
+            fields += ofField(ofName(field.name()), field.type(), text);
+        }
+        return of(sequence, event, fields);
+    }
+
+    /** Completes the hash, given the sum of {@link #ofField} over the event's fields. */
+    static long of(long sequence, LogEvent event, long fields) {
+        long raw = ofText(event.rawBytes(), event.rawOffset(), event.rawLength());
+        return XXH3.hashLongLongToLong(
+                XXH3.hashLongLongLongToLong(sequence, event.timeNanos(), raw), fields);
+    }
+
+    static long ofField(long nameHash, FieldType type, long textHash) {
+        return XXH3.hashLongLongToLong(nameHash + type.code(), textHash);
+    }
+
+    static long ofName(String name) {
+        return XXH3.hashCharsToLong(name);
+    }
+
+    static long ofText(byte[] bytes, int offset, int length) {
+        return XXH3.hashBytesToLong(bytes, offset, length);
+    }
+}

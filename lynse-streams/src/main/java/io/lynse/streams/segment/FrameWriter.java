@@ -1,0 +1,64 @@
+package io.lynse.streams.segment;
+
+import io.airlift.compress.v3.Compressor;
+import io.airlift.compress.v3.lz4.Lz4JavaCompressor;
+import io.airlift.compress.v3.zstd.ZstdJavaCompressor;
+import io.lynse.streams.segment.codec.ByteSink;
+
+import java.util.zip.CRC32C;
+
+/**
+ * Writes frames, the units of compression and checksums. See {@link SegmentFormat}. The Java codecs
+ * are used because the native ones must extract a library to a writable directory. Not thread-safe.
+ */
+final class FrameWriter {
+    static final int PLAIN = 0;
+    static final int LZ4 = 1;
+    static final int ZSTD = 2;
+    private static final int COMPRESSED_BYTES_MIN = 64;
+
+    private final int codec;
+    private final Compressor compressor;
+
+    FrameWriter(Compression compression) {
+        codec = compression == Compression.LZ4 ? LZ4 : ZSTD;
+        compressor = codec == LZ4 ? new Lz4JavaCompressor() : new ZstdJavaCompressor();
+    }
+
+    /** Appends a frame that is compressed if that makes it smaller. Returns the frame's length. */
+    int write(ByteSink content, ByteSink out) {
+        if (content.size() < COMPRESSED_BYTES_MIN) return writePlain(content, out);
+        int start = out.size();
+        out.writeByte(codec);
+        out.writeVarint(content.size());
+        int capacity = compressor.maxCompressedLength(content.size());
+        int at = out.extend(capacity);
+        out.truncate(
+                at
+                        + compressor.compress(
+                                content.array(), 0, content.size(), out.array(), at, capacity));
+        if (out.size() - start <= content.size()) return appendChecksum(out, start);
+        out.truncate(start);
+        return writePlain(content, out);
+    }
+
+    /** Appends an uncompressed frame, and returns its length. */
+    static int writePlain(ByteSink content, ByteSink out) {
+        int start = out.size();
+        out.writeByte(PLAIN);
+        out.write(content.array(), 0, content.size());
+        return appendChecksum(out, start);
+    }
+
+    /** Appends the checksum of the bytes from {@code start}, and returns their length with it. */
+    static int appendChecksum(ByteSink out, int start) {
+        out.writeInt(checksum(out.array(), start, out.size() - start));
+        return out.size() - start;
+    }
+
+    static int checksum(byte[] bytes, int offset, int length) {
+        var crc = new CRC32C();
+        crc.update(bytes, offset, length);
+        return (int) crc.getValue();
+    }
+}

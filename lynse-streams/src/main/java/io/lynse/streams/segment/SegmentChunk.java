@@ -1,0 +1,37 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+
+/** The chunk that starts at {@code offset} in a segment file. */
+record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry) implements EventChunk {
+    @Override
+    public int size() {
+        return entry.events();
+    }
+
+    @Override
+    public long minTimeNanos() {
+        return entry.minTimeNanos();
+    }
+
+    @Override
+    public long maxTimeNanos() {
+        return entry.maxTimeNanos();
+    }
+
+    @Override
+    public long firstSequence() {
+        return entry.firstSequence();
+    }
+
+    @Override
+    public long lastSequence() {
+        return entry.lastSequence();
+    }
+
+    @Override
+    public ChunkReader open() {
+        throw new UnsupportedOperationException();
+    }
+}
