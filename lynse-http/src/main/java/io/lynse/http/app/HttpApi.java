@@ -4,6 +4,7 @@ import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.route.RouteContext;
@@ -38,7 +39,7 @@ import java.util.Map;
  * <p>A request passes the filters in this order: request id and timer, API key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({HttpApiSettings.class, TlsSettings.class})
+@EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
 @Import({Routes.class, ServiceController.class})
 public class HttpApi {
 

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlainTextRejection extends RuntimeException {
 
+    private static final String JSON_PREFIX = "Json deserialize error: ";
+
     private final int status;
     private final String text;
 
@@ -19,7 +21,7 @@ public final class PlainTextRejection extends RuntimeException {
 
     /** Returns the rejection of a JSON body that is malformed or has a value of the wrong type. */
     public static PlainTextRejection json(String reason) {
-        return new PlainTextRejection(400, "Json deserialize error: " + reason);
+        return new PlainTextRejection(400, JSON_PREFIX + reason);
     }
 
     /** Returns the rejection of a missing or invalid query parameter. */
@@ -33,6 +35,11 @@ public final class PlainTextRejection extends RuntimeException {
                 400,
                 "Content type error: expected Content-Type: application/json, got "
                         + (received == null ? "no Content-Type header" : received));
+    }
+
+    /** Returns whether {@link #json} created this rejection. */
+    public boolean isAboutJson() {
+        return text.startsWith(JSON_PREFIX);
     }
 
     public int status() {

@@ -21,7 +21,8 @@ import java.util.Set;
 
 /**
  * Writes the response to a failed request. It is the only mapping from {@link LynseError} to HTTP
- * status, error code and body.
+ * status, error code and body, except under {@code /api/v1}, where it delegates to {@link
+ * LogErrors}.
  */
 public final class HttpErrors {
 
@@ -100,12 +101,16 @@ public final class HttpErrors {
                     .log("request failed after its response had started");
             return;
         }
+        if (LogErrors.appliesTo(request)) {
+            LogErrors.write(request, response, failure);
+            return;
+        }
         switch (failure) {
             case PlainTextRejection plainText ->
                     text(response, plainText.status(), plainText.text());
             case HttpRejection rejection when TEXT_PATHS.contains(request.getRequestURI()) ->
                     text(response, rejection.status(), rejection.reason());
-            case HttpRejection rejection -> json(response, rejection);
+            case HttpRejection rejection -> json(request, response, rejection);
             case InvalidParameterException malformed ->
                     text(
                             response,
@@ -148,6 +153,10 @@ public final class HttpErrors {
     private static void respond(
             HttpServletRequest request, HttpServletResponse response, LynseError error)
             throws IOException {
+        if (LogErrors.appliesTo(request)) {
+            LogErrors.send(response, LogErrors.of(error));
+            return;
+        }
         HttpError answer = toHttpError(error);
         if (answer.status() == 401) {
             response.setHeader("WWW-Authenticate", "Basic realm=\"LynseDB\"");
@@ -176,8 +185,13 @@ public final class HttpErrors {
     }
 
     /** Sends the rejection as a JSON error body, on any route. */
-    public static void json(HttpServletResponse response, HttpRejection rejection)
+    public static void json(
+            HttpServletRequest request, HttpServletResponse response, HttpRejection rejection)
             throws IOException {
+        if (LogErrors.appliesTo(request)) {
+            LogErrors.send(response, LogErrors.of(rejection));
+            return;
+        }
         if (rejection.status() == 429 || rejection.status() == 503) {
             response.setHeader("Retry-After", "1");
         }

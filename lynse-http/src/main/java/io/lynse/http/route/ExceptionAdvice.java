@@ -3,6 +3,7 @@ package io.lynse.http.route;
 import io.lynse.error.LynseError;
 import io.lynse.http.error.HttpErrors;
 import io.lynse.http.error.HttpRejection;
+import io.lynse.http.error.LogErrors;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -22,7 +23,7 @@ import java.io.UncheckedIOException;
 
 /**
  * Passes controller exceptions to {@link HttpErrors}, as the servlets do. An unknown route or
- * method gets an empty 404, never a 405.
+ * method gets a 404, never a 405. Its body is empty, except in the log API.
  */
 final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
 
@@ -41,12 +42,18 @@ final class ExceptionAdvice implements HandlerExceptionResolver, Ordered {
             switch (failure) {
                 case NoHandlerFoundException _,
                         NoResourceFoundException _,
-                        HttpRequestMethodNotSupportedException _ ->
+                        HttpRequestMethodNotSupportedException _ -> {
+                    if (LogErrors.appliesTo(request)) {
+                        LogErrors.notFound(request, response);
+                    } else {
                         HttpErrors.notFound(response);
+                    }
+                }
                 case MethodArgumentTypeMismatchException mistyped ->
                         HttpErrors.error(request, response, invalid(mistyped));
                 case HttpMediaTypeNotAcceptableException _ ->
                         HttpErrors.json(
+                                request,
                                 response,
                                 new HttpRejection(
                                         406,

@@ -57,6 +57,6 @@ final class JsonErrorValve extends ErrorReportValve {
     private static void send(Response response, HttpRejection rejection) throws IOException {
         response.setSuspended(false);
         response.resetBuffer(true);
-        HttpErrors.json(response, rejection);
+        HttpErrors.json(response.getRequest(), response, rejection);
     }
 }

@@ -73,7 +73,7 @@ final class RoleFilter implements Filter {
         if (accepts(http.getRequestURI(), http.getHeader(ForwardPolicy.PROXIED) != null)) {
             chain.doFilter(request, response);
         } else {
-            HttpErrors.json((HttpServletResponse) response, rejection);
+            HttpErrors.json(http, (HttpServletResponse) response, rejection);
         }
     }
 }

@@ -1,0 +1,223 @@
+package io.lynse.http.error;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.PlainTextRejection;
+import io.lynse.query.api.QueryException;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.apache.tomcat.util.http.InvalidParameterException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * The errors of the log API, which are sent as {@code {"error":{"code","message"}}}. This is the
+ * only mapping from exceptions to its statuses and codes. {@link HttpErrors} delegates to this
+ * class for every path under {@code /api/v1}, so a route only has to throw.
+ */
+public final class LogErrors {
+
+    private static final Logger log = LoggerFactory.getLogger(LogErrors.class);
+
+    private static final String PREFIX = "/api/v1";
+
+    private LogErrors() {}
+
+    /**
+     * The HTTP representation of a failure.
+     *
+     * @param suggestion what the user can change, or null
+     * @param retryAfter the value of {@code Retry-After}, which is sent with 429 and 503
+     */
+    public record LogError(
+            int status,
+            String code,
+            String message,
+            @Nullable String suggestion,
+            Duration retryAfter) {
+
+        public LogError(int status, String code, String message) {
+            this(status, code, message, null, Duration.ofSeconds(1));
+        }
+
+        /** Writes the object with the code, the message and the suggestion. */
+        public JsonOut writeTo(JsonOut out) {
+            out.raw("{\"code\":").string(code).raw(",\"message\":").string(message);
+            if (suggestion != null) out.raw(",\"suggestion\":").string(suggestion);
+            return out.raw("}");
+        }
+    }
+
+    /** Returns whether the request's path is under {@code /api/v1}. */
+    public static boolean appliesTo(HttpServletRequest request) {
+        String path = request.getRequestURI(); // null if Tomcat could not parse the request line
+        return path != null
+                && path.startsWith(PREFIX)
+                && (path.length() == PREFIX.length() || path.charAt(PREFIX.length()) == '/');
+    }
+
+    /** Returns the exception for a missing or invalid parameter. */
+    public static HttpRejection validation(String message) {
+        return new HttpRejection(400, "VALIDATION_ERROR", message);
+    }
+
+    /** Returns the exception for a body that is not the expected JSON. */
+    public static HttpRejection invalidJson(String message) {
+        return new HttpRejection(400, "INVALID_JSON", message);
+    }
+
+    /** Writes the response for any exception. */
+    public static void write(
+            HttpServletRequest request, HttpServletResponse response, Throwable failure)
+            throws IOException {
+        send(response, describe(request, response, failure));
+    }
+
+    /** Maps any exception. An unexpected exception is a bug, and is logged here, once. */
+    public static LogError describe(
+            HttpServletRequest request, HttpServletResponse response, Throwable failure) {
+        LogError error = expected(failure);
+        if (error != null && error.status() != 500) return error;
+        String requestId = response.getHeader(HttpErrors.REQUEST_ID);
+        log.atError()
+                .addKeyValue("request", requestId)
+                .addKeyValue("path", request.getRequestURI())
+                .setCause(failure)
+                .log("request failed");
+        return error != null
+                ? error
+                : new LogError(
+                        500,
+                        "INTERNAL_ERROR",
+                        "internal error, see the log under request " + requestId);
+    }
+
+    private static @Nullable LogError expected(Throwable failure) {
+        return switch (failure) {
+            case QueryException failed -> of(failed);
+            case LynseException failed -> of(failed.error());
+            case HttpRejection rejection -> of(rejection);
+            case PlainTextRejection rejection -> of(rejection);
+            case InvalidParameterException malformed ->
+                    new LogError(400, "VALIDATION_ERROR", String.valueOf(malformed.getMessage()));
+            case IOException _, IncompleteRequestException _ ->
+                    new LogError(
+                            400,
+                            "INVALID_REQUEST",
+                            "the body could not be read: " + failure.getMessage());
+            default -> null;
+        };
+    }
+
+    static LogError of(QueryException failure) {
+        int status =
+                switch (failure.code()) {
+                    case INVALID_QUERY, QUERY_TOO_LARGE, QUERY_MEMORY_EXCEEDED -> 400;
+                    case UNSUPPORTED_COMMAND -> 422;
+                    case TOO_MANY_REQUESTS -> 429;
+                    case SHARDS_UNAVAILABLE -> 503;
+                    case QUERY_TIMEOUT -> 504;
+                };
+        return new LogError(
+                status,
+                failure.code().name(),
+                String.valueOf(failure.getMessage()),
+                failure.suggestion(),
+                Duration.ofSeconds(1));
+    }
+
+    /**
+     * Maps an error of a write, or of the request itself. The query engine reports an unreachable
+     * shard as a {@link QueryException}.
+     */
+    public static LogError of(LynseError error) {
+        String message = error.message();
+        return switch (error) {
+            case LynseError.InvalidArgument _,
+                    LynseError.Unsupported _,
+                    LynseError.EmptyCollection _ ->
+                    new LogError(400, "VALIDATION_ERROR", message);
+            case LynseError.Unauthorized _ -> new LogError(401, "INVALID_TOKEN", message);
+            case LynseError.NotFound _ -> new LogError(404, "NOT_FOUND", message);
+            case LynseError.AlreadyExists _, LynseError.Conflict _ ->
+                    new LogError(409, "CONFLICT", message);
+            case LynseError.PayloadTooLarge _ -> new LogError(413, "INVALID_REQUEST", message);
+            case LynseError.KeyReused _ -> new LogError(422, "IDEMPOTENCY_KEY_REUSED", message);
+            case LynseError.Overloaded overloaded ->
+                    new LogError(503, "BACKPRESSURE", message, null, overloaded.retryAfter());
+            case LynseError.Unavailable unavailable ->
+                    new LogError(
+                            503, "NOT_ENOUGH_REPLICAS", message, null, unavailable.retryAfter());
+            case LynseError.NotPrimary _, LynseError.StaleEpoch _ ->
+                    new LogError(503, "NOT_ENOUGH_REPLICAS", message);
+            case LynseError.DeadlineExceeded _ -> new LogError(504, "QUERY_TIMEOUT", message);
+            case LynseError.OutcomeUnknown _, LynseError.PartialWrite _ ->
+                    new LogError(
+                            504,
+                            "OUTCOME_UNKNOWN",
+                            message,
+                            "Some events may be stored. A retry with the same Idempotency-Key"
+                                    + " stores only the others.",
+                            Duration.ofSeconds(1));
+            case LynseError.Internal _ -> new LogError(500, "INTERNAL_ERROR", message);
+        };
+    }
+
+    /** Keeps an upper-case code. A lower-case code belongs to the vector API and is replaced. */
+    static LogError of(HttpRejection rejection) {
+        String code = rejection.code();
+        if (!code.equals(code.toUpperCase(Locale.ROOT))) {
+            code =
+                    switch (rejection.status()) {
+                        case 404 -> "NOT_FOUND";
+                        case 421 -> "WRONG_NODE_ROLE";
+                        case 429 -> "TOO_MANY_REQUESTS";
+                        case 500 -> "INTERNAL_ERROR";
+                        case 503 -> "BACKPRESSURE";
+                        default -> "INVALID_REQUEST";
+                    };
+        }
+        return new LogError(rejection.status(), code, rejection.reason());
+    }
+
+    private static LogError of(PlainTextRejection rejection) {
+        String code =
+                rejection.isAboutJson()
+                        ? "INVALID_JSON"
+                        : rejection.status() == 400 ? "VALIDATION_ERROR" : "INVALID_REQUEST";
+        return new LogError(rejection.status(), code, rejection.text());
+    }
+
+    /** Sets {@code Retry-After} and {@code WWW-Authenticate}, if the status calls for them. */
+    public static void setHeaders(HttpServletResponse response, LogError error) {
+        if (error.status() == 401) response.setHeader("WWW-Authenticate", "Bearer realm=\"Lynse\"");
+        if (error.status() == 429 || error.status() == 503) {
+            response.setHeader(
+                    "Retry-After", Long.toString(Math.max(1, error.retryAfter().toSeconds())));
+        }
+    }
+
+    public static void send(HttpServletResponse response, LogError error) throws IOException {
+        response.resetBuffer();
+        response.setStatus(error.status());
+        response.setContentType("application/json");
+        setHeaders(response, error);
+        error.writeTo(new JsonOut(256).raw("{\"error\":")).raw("}").finish(response);
+    }
+
+    /** Sends a 404, for an unknown route or an unsupported method. */
+    public static void notFound(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        String route = request.getMethod() + " " + request.getRequestURI();
+        send(response, new LogError(404, "NOT_FOUND", "no such route: " + route));
+    }
+}

@@ -1,0 +1,52 @@
+package io.lynse.http.logs;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+import java.time.Duration;
+
+/**
+ * The settings of log streams. Every service has this bean.
+ *
+ * @param retention how long a block is kept after its newest event arrived
+ * @param compression {@code lz4} or {@code zstd}
+ * @param flushThreshold the raw bytes that seal a block, per stream and shard group
+ * @param cacheMaxBytes the maximum size of the result cache; zero disables the cache
+ * @param maxConcurrentQueries the number of running queries above which a query gets a 429
+ * @param partitionCount the number of partitions to which hosts are hashed
+ * @param elasticsearchVersion the version that the Elasticsearch routes advertise
+ * @param otlpListen the {@code host:port} of an additional listener for OTLP/HTTP, or null for none
+ */
+@ConfigurationProperties("lynse.logs")
+public record LogApiSettings(
+        @DefaultValue("7d") Duration retention,
+        @DefaultValue("lz4") String compression,
+        @DefaultValue("512MB") DataSize flushThreshold,
+        @DefaultValue("1GB") DataSize cacheMaxBytes,
+        @DefaultValue("10") int maxConcurrentQueries,
+        @DefaultValue("256") int partitionCount,
+        @DefaultValue("8.15.0") String elasticsearchVersion,
+        @Nullable String otlpListen) {
+
+    public LogApiSettings {
+        require(retention.isPositive(), "retention must be above 0", retention);
+        require(
+                compression.equals("lz4") || compression.equals("zstd"),
+                "compression must be lz4 or zstd",
+                compression);
+        require(flushThreshold.toBytes() > 0, "flush-threshold must be above 0", flushThreshold);
+        require(!cacheMaxBytes.isNegative(), "cache-max-bytes must not be negative", cacheMaxBytes);
+        require(
+                maxConcurrentQueries > 0,
+                "max-concurrent-queries must be at least 1",
+                maxConcurrentQueries);
+        require(partitionCount > 0, "partition-count must be at least 1", partitionCount);
+        if (otlpListen != null && otlpListen.isEmpty()) otlpListen = null;
+    }
+
+    private static void require(boolean valid, String rule, Object value) {
+        if (!valid) throw new IllegalArgumentException("lynse.logs." + rule + ": " + value);
+    }
+}
