@@ -31,6 +31,8 @@ import io.lynse.storage.StorageSettings;
 import io.lynse.storage.Store;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.apply.ReplicatedLog;
+import io.lynse.storage.combined.CombinedFormat;
+import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.storage.dedup.DeduplicationTable;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.disk.DiskSpace;
@@ -68,13 +70,15 @@ public final class Engine implements AutoCloseable {
             StorageSettings storage,
             FlushObserver observer,
             EngineResources resources,
-            boolean ownsResources) {
+            boolean ownsResources,
+            @Nullable DatasetFormat secondFormat) {
         this.resources = resources;
         this.ownsResources = ownsResources;
+        var vectors = new VectorFormat(settings, resources, observer);
         replica =
                 LocalReplica.open(
                         storage,
-                        new VectorFormat(settings, resources, observer),
+                        secondFormat == null ? vectors : new CombinedFormat(vectors, secondFormat),
                         resources.storage);
         health = new EngineHealth(replica, resources);
     }
@@ -103,7 +107,30 @@ public final class Engine implements AutoCloseable {
     /** Opens an engine with shared resources and the given log segment and buffer sizes. */
     public static Engine open(EngineSettings settings, EngineResources resources, LogSettings log) {
         StorageSettings storage = settings.storage(log, DiskSpace.of(settings.directory()));
-        return new Engine(settings, storage, FlushObserver.NONE, resources, false);
+        return new Engine(settings, storage, FlushObserver.NONE, resources, false, null);
+    }
+
+    /**
+     * Opens an engine whose store also holds a second dataset, such as log streams. See {@link
+     * CombinedFormat}. A directory in which the second dataset has data opens only with its format.
+     */
+    public static Engine open(
+            EngineSettings settings,
+            EngineResources resources,
+            LogSettings log,
+            DatasetFormat secondFormat) {
+        StorageSettings storage = settings.storage(log, DiskSpace.of(settings.directory()));
+        return new Engine(settings, storage, FlushObserver.NONE, resources, false, secondFormat);
+    }
+
+    /** Opens an engine with private thread pools and a second dataset. */
+    public static Engine open(EngineSettings settings, DatasetFormat secondFormat) {
+        return open(
+                settings,
+                LogSettings.DEFAULT,
+                FlushObserver.NONE,
+                DiskSpace.of(settings.directory()),
+                secondFormat);
     }
 
     /**
@@ -125,10 +152,24 @@ public final class Engine implements AutoCloseable {
             LogSettings logSettings,
             FlushObserver observer,
             DiskSpace space) {
+        return open(settings, logSettings, observer, space, null);
+    }
+
+    private static Engine open(
+            EngineSettings settings,
+            LogSettings logSettings,
+            FlushObserver observer,
+            DiskSpace space,
+            @Nullable DatasetFormat secondFormat) {
         var resources = new EngineResources(settings, observer);
         try {
             return new Engine(
-                    settings, settings.storage(logSettings, space), observer, resources, true);
+                    settings,
+                    settings.storage(logSettings, space),
+                    observer,
+                    resources,
+                    true,
+                    secondFormat);
         } catch (RuntimeException failure) {
             resources.close();
             throw failure;

@@ -87,6 +87,11 @@ final class VectorDataset implements Dataset {
     }
 
     @Override
+    public boolean accepts(Operation operation) {
+        return operation instanceof VectorOperation;
+    }
+
+    @Override
     public void start(Dataset.Host host) {
         flushes.pauseWhile(host.diskExhausted());
         indexing.onGraphBuilt(host.requestCheckpoint());

@@ -198,9 +198,9 @@ public final class Store implements AutoCloseable {
         scrubber.start();
     }
 
-    /** Returns the dataset, as the type that its format opens. */
+    /** Returns the dataset, or the part of a combined dataset, that has the given type. */
     public <D extends Dataset> D dataset(Class<D> type) {
-        return type.cast(dataset);
+        return dataset.as(type);
     }
 
     /**

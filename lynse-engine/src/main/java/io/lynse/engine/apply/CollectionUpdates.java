@@ -15,6 +15,7 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.storage.entry.ApplyResult.DatabaseChanged;
 import io.lynse.storage.entry.ApplyResult.KeyClaimed;
@@ -138,7 +139,7 @@ public final class CollectionUpdates {
         if (sameId != null && sameId.info().name().equals(name)) {
             return new CollectionChanged(sameId.info());
         }
-        if (sameId != null || !catalog.isUnused(id)) {
+        if (sameId != null || !catalog.isUnused(id) || id.equals(StoredCollection.RESERVED_ID)) {
             throw new LynseException(
                     new LynseError.Conflict(
                             "collection id " + id + " is already assigned to another collection"));

@@ -243,7 +243,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     /**
      * Deletes the directories of collections that are not in the catalog on disk. A crash can leave
-     * them behind after a drop or a create.
+     * them behind after a drop or a create. The reserved collection belongs to another dataset.
      */
     public void deleteOrphans(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
@@ -253,6 +253,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
                         .collect(Collectors.toSet());
         try (Stream<Path> directories = Files.list(root)) {
             directories
+                    .filter(directory -> !directory.equals(directory(StoredCollection.RESERVED_ID)))
                     .filter(directory -> !known.contains(directory.getFileName().toString()))
                     .forEach(OpenCollections::delete);
         } catch (IOException failure) {

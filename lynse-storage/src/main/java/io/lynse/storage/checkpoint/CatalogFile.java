@@ -8,6 +8,7 @@ import io.lynse.storage.apply.AppliedState;
 import io.lynse.storage.apply.Applier;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.dedup.CachedResultCodec;
 import io.lynse.storage.dedup.DeduplicationTable;
 import io.lynse.storage.directory.AtomicFile;
@@ -33,7 +34,7 @@ import java.util.zip.CRC32C;
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
- *    8    4  format version, 1
+ *    8    4  format version: 2 if the reserved collection exists, otherwise 1
  *   12    4  CRC32C of the remaining bytes
  *   16    n  CatalogState message
  * </pre>
@@ -68,6 +69,8 @@ public final class CatalogFile {
 
     private static final byte[] MAGIC = "LYNSECAT".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
+    // A build that ignored the reserved collection would delete its files as orphans.
+    private static final int VERSION_WITH_RESERVED_COLLECTION = 2;
     private static final int HEADER_BYTES = 16;
 
     private final Path file;
@@ -109,8 +112,10 @@ public final class CatalogFile {
                         .setLargestStamp(state.largestStamp())
                         .setLogFromLsn(logFrom.value());
         state.catalog().writeTo(out);
+        int version = VERSION;
         for (CatalogCollection.Builder each : out.getCollectionsBuilderList()) {
             var id = new CollectionId(each.getCollectionId());
+            if (id.equals(StoredCollection.RESERVED_ID)) version = VERSION_WITH_RESERVED_COLLECTION;
             each.setFoldedLsn(flushedLsn.apply(id).value()).setCommitGeneration(commit.apply(id));
         }
         applied.deduplicationTable()
@@ -120,7 +125,7 @@ public final class CatalogFile {
         byte[] body = out.build().toByteArray();
         ByteBuffer content =
                 ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
-        return content.put(MAGIC).putInt(VERSION).putInt(crc(body)).put(body).array();
+        return content.put(MAGIC).putInt(version).putInt(crc(body)).put(body).array();
     }
 
     /**
@@ -154,20 +159,32 @@ public final class CatalogFile {
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        if (version != VERSION) {
+        int versionMax =
+                format.storesReservedCollection() ? VERSION_WITH_RESERVED_COLLECTION : VERSION;
+        if (version < VERSION || version > versionMax) {
             throw new StorageOpenException(
                     "the catalog "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + VERSION
+                            + versionMax
                             + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
         if (header.getInt() != crc(body)) throw corrupt("checksum mismatch");
         try {
-            return content(CatalogState.parseFrom(body));
+            CatalogState state = CatalogState.parseFrom(body);
+            // The checksum does not cover the version.
+            if (version == VERSION
+                    && state.getCollectionsList().stream()
+                            .anyMatch(
+                                    each ->
+                                            each.getCollectionId()
+                                                    == StoredCollection.RESERVED_ID.value())) {
+                throw new IllegalArgumentException("version 1 cannot list the reserved collection");
+            }
+            return content(state);
         } catch (InvalidProtocolBufferException | RuntimeException invalid) {
             throw corrupt(String.valueOf(invalid.getMessage()));
         }

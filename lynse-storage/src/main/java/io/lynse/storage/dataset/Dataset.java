@@ -50,6 +50,18 @@ public interface Dataset extends AutoCloseable {
         void close();
     }
 
+    /** Returns whether the operation was decoded by this dataset's format. */
+    boolean accepts(Operation operation);
+
+    /**
+     * Returns this dataset, or its part of the given type if it combines several.
+     *
+     * @throws ClassCastException if there is none
+     */
+    default <D extends Dataset> D as(Class<D> type) {
+        return type.cast(this);
+    }
+
     /** Starts background work. Storage calls this once, after log replay. */
     void start(Host host);
 

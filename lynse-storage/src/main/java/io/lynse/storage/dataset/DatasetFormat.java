@@ -30,6 +30,14 @@ public interface DatasetFormat {
      */
     DecodedEntry decodeEntry(int type, int version, ByteBuffer payload);
 
+    /**
+     * Returns whether this format stores the collection {@link StoredCollection#RESERVED_ID}. If it
+     * does not, a directory that has this collection is refused.
+     */
+    default boolean storesReservedCollection() {
+        return false;
+    }
+
     /** Returns the catalog of a new data directory. */
     DatasetCatalog emptyCatalog();
 

@@ -37,6 +37,8 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
 
     record RowsGenerated(Ids.Range ids) implements Outcome {}
 
+    record EventsAppended(long events) implements Outcome {}
+
     record RowsMarked() implements Outcome {}
 
     record RowsCompacted(long removed) implements Outcome {}
@@ -70,6 +72,7 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
                             when decoded.entry().suppliedIds() == null ->
                             new RowsGenerated(range);
                     case ApplyResult.RowsWritten _ -> new RowsWritten();
+                    case ApplyResult.EventsAppended(long events) -> new EventsAppended(events);
                     case ApplyResult.RowsMarked _ -> new RowsMarked();
                     case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);
                     case ApplyResult.KeyClaimed(var ids) -> new KeyClaimed(ids);
@@ -119,6 +122,7 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
                                     Objects.requireNonNullElse(
                                             retry.entry().suppliedIds(), Ids.NONE));
                     case RowsGenerated(var ids) -> new ApplyResult.RowsWritten(ids);
+                    case EventsAppended(long events) -> new ApplyResult.EventsAppended(events);
                     case RowsMarked _ -> new ApplyResult.RowsMarked();
                     case RowsCompacted(long removed) -> new ApplyResult.RowsCompacted(removed);
                     case KeyClaimed(var ids) -> new ApplyResult.KeyClaimed(ids);

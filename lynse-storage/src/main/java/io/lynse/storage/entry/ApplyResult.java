@@ -40,6 +40,11 @@ public record ApplyResult(Lsn lsn, Result result) {
     /** The state of a collection after it was created or updated. */
     public record CollectionChanged(CollectionInfo info) implements Result {}
 
+    /**
+     * @param events the number of events that were added to log streams
+     */
+    public record EventsAppended(long events) implements Result {}
+
     /** The entry was rejected based on the applied state. Nothing was changed. */
     public record Rejected(LynseError error) implements Result {}
 }

@@ -1,0 +1,5 @@
+/** Runs two datasets on one log, so that they share its commits, checkpoints and snapshots. */
+@NullMarked
+package io.lynse.storage.combined;
+
+import org.jspecify.annotations.NullMarked;

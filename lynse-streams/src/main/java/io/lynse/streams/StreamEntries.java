@@ -1,0 +1,106 @@
+package io.lynse.streams;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Names;
+import io.lynse.query.event.EventBatch;
+import io.lynse.storage.entry.DecodedEntry;
+import io.lynse.storage.entry.ParsedEntry;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.wire.v1.AppendEvents;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.ExpireBlocks;
+import io.lynse.wire.v1.StreamBatch;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+
+/** Decodes the payloads of the entries {@code AppendEvents} and {@code ExpireBlocks}. Stateless. */
+public final class StreamEntries {
+    /** The format version of both entry types. */
+    public static final int VERSION = 1;
+
+    private StreamEntries() {}
+
+    /** Returns whether this is the type and version of an entry of the log streams. */
+    public static boolean supports(int type, int version) {
+        return version == VERSION
+                && (type == EntryType.APPEND_EVENTS_VALUE || type == EntryType.EXPIRE_BLOCKS_VALUE);
+    }
+
+    /**
+     * Decodes a payload for submission. A malformed payload gives a {@link
+     * StreamOperation.Malformed}. The operation does not refer to the payload's memory.
+     */
+    public static ParsedEntry parse(int type, int version, ByteBuffer payload) {
+        return new ParsedEntry(type, version, payload, decode(type, version, payload));
+    }
+
+    static DecodedEntry decode(int type, int version, ByteBuffer payload) {
+        if (!supports(type, version)) {
+            return malformed("unknown version " + version + " of entry type " + type);
+        }
+        try {
+            CodedInputStream in =
+                    UnsafeByteOperations.unsafeWrap(payload.duplicate()).newCodedInput();
+            in.enableAliasing(true);
+            return type == EntryType.APPEND_EVENTS_VALUE
+                    ? append(AppendEvents.parseFrom(in))
+                    : expire(ExpireBlocks.parseFrom(in));
+        } catch (IOException | IllegalArgumentException invalid) {
+            return malformed(
+                    "malformed " + EntryType.forNumber(type) + ": " + invalid.getMessage());
+        } catch (LynseException invalidName) {
+            return DecodedEntry.anonymous(new StreamOperation.Malformed(invalidName.error()));
+        }
+    }
+
+    private static DecodedEntry append(AppendEvents message) {
+        require(message.getArrivalMillis() >= 0, "arrival_millis is out of range");
+        require(message.getBlockBytesMax() > 0, "block_bytes_max must be positive");
+        require(message.getStreamsCount() > 0, "the entry has no events");
+        var batches = new ArrayList<StreamOperation.NamedBatch>();
+        for (StreamBatch each : message.getStreamsList()) {
+            String name = streamName(each.getStream());
+            EventBatch batch = EventBatch.parse(each.getEvents().toByteArray());
+            require(batch.count() > 0, "the batch of stream " + name + " has no events");
+            batches.add(new StreamOperation.NamedBatch(name, batch));
+        }
+        return new DecodedEntry(
+                new StreamOperation.Append(
+                        message.getArrivalMillis(), message.getBlockBytesMax(), batches),
+                WriteId.of(message.getWriteId()),
+                message.getRequestDigest());
+    }
+
+    private static DecodedEntry expire(ExpireBlocks message) {
+        require(message.getArrivedBeforeMillis() >= 0, "arrived_before_millis is out of range");
+        return DecodedEntry.anonymous(new StreamOperation.Expire(message.getArrivedBeforeMillis()));
+    }
+
+    private static String streamName(String name) {
+        try {
+            return Names.collection(name);
+        } catch (LynseException invalid) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "stream",
+                            "a stream name must have 1 to 128 ASCII letters, digits, '.', '_' or"
+                                + " '-', and must not be '.' or contain '..'"),
+                    invalid);
+        }
+    }
+
+    private static void require(boolean condition, String reason) {
+        if (!condition) throw new IllegalArgumentException(reason);
+    }
+
+    private static DecodedEntry malformed(String reason) {
+        return DecodedEntry.anonymous(
+                new StreamOperation.Malformed(LynseError.invalid("payload", reason)));
+    }
+}
