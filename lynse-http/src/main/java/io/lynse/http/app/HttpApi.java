@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.logs.LogApiSettings;
@@ -40,7 +41,7 @@ import java.util.Map;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
-@Import({Routes.class, ServiceController.class})
+@Import({Routes.class, IngestRoutes.class, ServiceController.class})
 public class HttpApi {
 
     /** The lowest order for a service's own filters, which run after the filters of the API. */

@@ -12,7 +12,7 @@ import java.util.Enumeration;
  * Reads the {@code Idempotency-Key} header of a write. All other routes are idempotent and ignore
  * it.
  */
-final class IdempotencyHeader {
+public final class IdempotencyHeader {
 
     private IdempotencyHeader() {}
 
@@ -21,7 +21,7 @@ final class IdempotencyHeader {
      *
      * @throws io.lynse.error.LynseException InvalidArgument if the header is invalid or repeated
      */
-    static @Nullable IdempotencyKey key(HttpServletRequest request) {
+    public static @Nullable IdempotencyKey key(HttpServletRequest request) {
         Enumeration<String> values = request.getHeaders(IdempotencyKey.HEADER);
         if (!values.hasMoreElements()) return null;
         var key = new IdempotencyKey(values.nextElement().strip());

@@ -71,11 +71,13 @@ public final class LineParser {
         event.removeIf(LineParser::isReserved);
         LogEvent.Field host = event.find(LogEvent.HOST);
         setString(event, LogEvent.HOST, host != null ? host : event.find("host.name"));
-        if (setString(event, LogEvent.SOURCE, event.find("source"))
-                | setString(event, LogEvent.SOURCE_TYPE, event.find("sourcetype"))) {
-            event.removeIf(
-                    field -> field.name().equals("source") || field.name().equals("sourcetype"));
-        }
+        moveString(event, "source", LogEvent.SOURCE);
+        moveString(event, "sourcetype", LogEvent.SOURCE_TYPE);
+    }
+
+    private static void moveString(LogEvent event, String from, String to) {
+        if (setString(event, to, event.find(from)))
+            event.removeIf(field -> field.name().equals(from));
     }
 
     private static boolean isReserved(LogEvent.Field field) {

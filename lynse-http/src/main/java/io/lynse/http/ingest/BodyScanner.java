@@ -1,0 +1,149 @@
+package io.lynse.http.ingest;
+
+import io.lynse.memory.RequestMemory;
+import io.lynse.query.extract.JsonSyntaxException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Splits a UTF-8 stream into lines or JSON objects. Only the current piece is buffered, and a piece
+ * over its limit is skipped without being stored. Not thread-safe.
+ */
+public final class BodyScanner {
+    private static final int INITIAL_BYTES = 16 << 10;
+
+    /** The buffer, a copy with repaired UTF-8, and the values that are decoded from it. */
+    private static final int HEAP_PER_BUFFER_BYTE = 4;
+
+    private final InputStream in;
+    private final RequestMemory memory;
+    private byte[] buffer = new byte[INITIAL_BYTES];
+    private int pieceStart;
+    private int position;
+    private int end;
+    private boolean overflowed;
+    private @Nullable TextSlice piece;
+
+    BodyScanner(InputStream in, RequestMemory memory) {
+        this.in = in;
+        this.memory = memory;
+        memory.countHeap((long) HEAP_PER_BUFFER_BYTE * INITIAL_BYTES);
+    }
+
+    /**
+     * Returns the current line or object as valid UTF-8, or null if it exceeds its limit. The text
+     * is valid until the scanner advances.
+     */
+    public @Nullable TextSlice piece() {
+        return piece;
+    }
+
+    /** Advances to the next line that is not blank, and trims it. Returns false at the end. */
+    public boolean nextLine() throws IOException {
+        while (peekToken() >= 0) {
+            do {
+                position = indexOfNewline();
+            } while (position == end && fill(2 * IngestLimits.LINE_BYTES_MAX));
+            // Concatenated files have a byte-order mark at the start of each file.
+            if (!overflowed && startsWithByteOrderMark()) pieceStart += 3;
+            var line = new TextSlice(buffer, pieceStart, position - pieceStart).trim();
+            boolean tooLong = overflowed || line.length() > IngestLimits.LINE_BYTES_MAX;
+            piece = tooLong ? null : line.repair();
+            if (tooLong || line.length() > 0) return true;
+        }
+        return false;
+    }
+
+    private int indexOfNewline() {
+        byte[] bytes = buffer;
+        for (int i = position; i < end; i++) {
+            if (bytes[i] == '\n') return i;
+        }
+        return end;
+    }
+
+    private boolean startsWithByteOrderMark() {
+        return position - pieceStart >= 3
+                && buffer[pieceStart] == (byte) 0xEF
+                && buffer[pieceStart + 1] == (byte) 0xBB
+                && buffer[pieceStart + 2] == (byte) 0xBF;
+    }
+
+    /** Skips whitespace. Returns the next byte without consuming it, or -1 at the end. */
+    public int peekToken() throws IOException {
+        overflowed = false;
+        for (; ; position++) {
+            pieceStart = position;
+            if (position == end && !fill(INITIAL_BYTES)) return -1;
+            if (!TextSlice.isSpace(buffer[position])) return buffer[position] & 0xFF;
+        }
+    }
+
+    /** Consumes the next token if it is the given character. */
+    public boolean skipToken(char token) throws IOException {
+        if (peekToken() != token) return false;
+        position++;
+        return true;
+    }
+
+    /**
+     * Advances to the next JSON object. Only its brackets and quotes are checked.
+     *
+     * @throws JsonSyntaxException if no complete object follows
+     */
+    public void nextObject() throws IOException {
+        if (peekToken() != '{') throw new JsonSyntaxException("expected an object");
+        int depth = 0;
+        boolean inString = false;
+        boolean escaped = false;
+        do {
+            if (position == end && !fill(IngestLimits.ITEM_BYTES_MAX))
+                throw new JsonSyntaxException("the body ends inside an object");
+            byte next = buffer[position++];
+            if (inString) {
+                inString = escaped || next != '"';
+                escaped = !escaped && next == '\\';
+            } else if (next == '"') {
+                inString = true;
+            } else if (next == '{') {
+                depth++;
+            } else if (next == '}') {
+                depth--;
+            }
+        } while (depth > 0);
+        piece =
+                overflowed
+                        ? null
+                        : new TextSlice(buffer, pieceStart, position - pieceStart).repair();
+    }
+
+    /**
+     * Reads more input after the buffered bytes are consumed. Keeps the current piece, unless it
+     * has reached {@code pieceBytesMax}. Both limits are buffer sizes, so the result does not
+     * depend on how the input arrives.
+     */
+    private boolean fill(int pieceBytesMax) throws IOException {
+        if (end - pieceStart >= pieceBytesMax) overflowed = true;
+        if (overflowed) pieceStart = end;
+        if (end == buffer.length) {
+            int kept = end - pieceStart;
+            byte[] target = buffer;
+            if (kept == buffer.length) {
+                memory.countHeap((long) HEAP_PER_BUFFER_BYTE * buffer.length);
+                target = new byte[2 * buffer.length];
+            }
+            System.arraycopy(buffer, pieceStart, target, 0, kept);
+            buffer = target;
+            pieceStart = 0;
+            position = kept;
+            end = kept;
+        }
+        int count = in.read(buffer, end, buffer.length - end);
+        if (count < 0) return false;
+        end += count;
+        return true;
+    }
+}

@@ -1,0 +1,67 @@
+package io.lynse.http.ingest;
+
+import jakarta.servlet.http.HttpServletRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Objects;
+
+/** A decompressed request body. Enforces the size limit, and computes the request's digest. */
+final class IngestBody extends InputStream {
+    /** The headers that change which events a body stands for. */
+    private static final List<String> DIGESTED_HEADERS =
+            List.of("X-Index", "X-Host", "X-Source", "X-Source-Type");
+
+    private final InputStream in;
+    private final @Nullable MessageDigest digest;
+    private long received;
+
+    IngestBody(HttpServletRequest request, boolean digested) throws IOException {
+        if (request.getContentLengthLong() > IngestLimits.BODY_BYTES_MAX)
+            throw IngestLimits.bodyTooLarge();
+        in = request.getInputStream();
+        digest = digested ? startDigest(request) : null;
+    }
+
+    private static MessageDigest startDigest(HttpServletRequest request) {
+        var head = new StringBuilder(request.getRequestURI());
+        head.append('\n').append(Objects.toString(request.getQueryString(), "")).append('\n');
+        for (String name : DIGESTED_HEADERS)
+            head.append(Objects.toString(request.getHeader(name), "")).append('\n');
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(head.toString().getBytes(StandardCharsets.UTF_8));
+            return digest;
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every JVM provides SHA-256", impossible);
+        }
+    }
+
+    /** Returns the digest after the body has been read, or 0 if none was requested. */
+    long finishDigest() {
+        return digest == null ? 0 : ByteBuffer.wrap(digest.digest()).getLong() | 1;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        int count = in.read(target, offset, length);
+        if (count <= 0) return count;
+        received += count;
+        if (received > IngestLimits.BODY_BYTES_MAX) throw IngestLimits.bodyTooLarge();
+        if (digest != null) digest.update(target, offset, count);
+        return count;
+    }
+}

@@ -1,0 +1,70 @@
+package io.lynse.http.ingest;
+
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.error.LogErrors;
+import io.lynse.query.extract.JsonSyntaxException;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.io.IOException;
+
+/** Serves the native ingest routes. */
+@Controller
+final class IngestController {
+    private final IngestService service;
+
+    IngestController(IngestService service) {
+        this.service = service;
+    }
+
+    @PostMapping("/api/v1/ingest/raw")
+    void lines(HttpServletRequest http, HttpServletResponse response) throws IOException {
+        EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        IngestRequest request = service.begin(http, IngestProtocol.RAW);
+        request.addLines(origin);
+        commit(request, response);
+    }
+
+    @PostMapping("/api/v1/ingest")
+    void items(HttpServletRequest http, HttpServletResponse response) throws IOException {
+        EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        IngestRequest request = service.begin(http, IngestProtocol.JSON);
+        try {
+            readArray(request.scanText(), new EventItems(request, origin));
+        } catch (JsonSyntaxException invalid) {
+            throw LogErrors.invalidJson(
+                    "The body must be an array such as [{\"event\":\"text\"}]. Item "
+                            + (request.accepted() + request.failed() + 1)
+                            + ": "
+                            + invalid.getMessage()
+                            + ". Send lines to /api/v1/ingest/raw.");
+        }
+        commit(request, response);
+    }
+
+    private static void readArray(BodyScanner body, EventItems items) throws IOException {
+        if (!body.skipToken('[')) throw new JsonSyntaxException("expected '['");
+        if (!body.skipToken(']')) {
+            do {
+                items.readNext(body);
+            } while (body.skipToken(','));
+            if (!body.skipToken(']')) throw new JsonSyntaxException("expected ',' or ']'");
+        }
+        if (body.peekToken() >= 0) throw new JsonSyntaxException("text follows the array");
+    }
+
+    private static void commit(IngestRequest request, HttpServletResponse response)
+            throws IOException {
+        request.commit();
+        var json = new JsonOut(128).raw("{\"data\":{\"accepted\":").number(request.accepted());
+        json.raw(",\"failed\":").number(request.failed()).raw("}");
+        String failure = request.firstFailure();
+        if (failure != null) json.raw(",\"meta\":{\"first_failure\":").string(failure).raw("}");
+        response.setContentType("application/json");
+        json.raw("}").finish(response);
+    }
+}

@@ -1,0 +1,10 @@
+package io.lynse.http.ingest;
+
+/** The protocols by which events arrive. */
+public enum IngestProtocol {
+    RAW,
+    JSON,
+    ELASTICSEARCH,
+    HEC,
+    OTLP
+}

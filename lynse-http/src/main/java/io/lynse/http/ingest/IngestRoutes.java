@@ -1,0 +1,33 @@
+package io.lynse.http.ingest;
+
+import io.lynse.http.backend.LogBackend;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.route.RouteContext;
+import io.micrometer.core.instrument.MeterRegistry;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Registers the native ingest routes, and the service that the shipper routes share. */
+@Configuration(proxyBeanMethods = false)
+public class IngestRoutes {
+
+    @Bean
+    IngestService ingestService(
+            ObjectProvider<LogBackend> backend,
+            LogApiSettings settings,
+            RouteContext routeContext,
+            MeterRegistry registry) {
+        return new IngestService(
+                backend::getObject,
+                settings.partitionCount(),
+                routeContext.requestTimeout(),
+                registry);
+    }
+
+    @Bean
+    IngestController ingestController(IngestService service) {
+        return new IngestController(service);
+    }
+}

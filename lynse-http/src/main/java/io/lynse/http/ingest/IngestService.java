@@ -1,0 +1,44 @@
+package io.lynse.http.ingest;
+
+import io.lynse.http.backend.LogBackend;
+import io.lynse.model.Deadline;
+import io.micrometer.core.instrument.MeterRegistry;
+
+import jakarta.servlet.http.HttpServletRequest;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Starts the ingest requests of all protocols. */
+public final class IngestService {
+    private final Supplier<LogBackend> backend;
+    private final int partitionCount;
+    private final Duration requestTimeout;
+    private final Map<IngestProtocol, IngestMeters> meters = new EnumMap<>(IngestProtocol.class);
+
+    IngestService(
+            Supplier<LogBackend> backend,
+            int partitionCount,
+            Duration requestTimeout,
+            MeterRegistry registry) {
+        this.backend = backend;
+        this.partitionCount = partitionCount;
+        this.requestTimeout = requestTimeout;
+        for (IngestProtocol protocol : IngestProtocol.values())
+            meters.put(protocol, IngestMeters.register(registry, protocol));
+    }
+
+    public IngestRequest begin(HttpServletRequest request, IngestProtocol protocol)
+            throws IOException {
+        return new IngestRequest(
+                request,
+                backend.get(),
+                partitionCount,
+                Objects.requireNonNull(meters.get(protocol)),
+                Deadline.after(requestTimeout));
+    }
+}

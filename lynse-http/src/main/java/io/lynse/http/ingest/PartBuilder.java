@@ -1,0 +1,89 @@
+package io.lynse.http.ingest;
+
+import io.lynse.memory.RequestMemory;
+import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.LogEvent;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Collects the events of one request for one shard group, and splits them into parts. The split
+ * depends only on the encoded sizes, which do not depend on the events' times. Not thread-safe.
+ */
+final class PartBuilder {
+    /** A part ends when it exceeds this size, so request memory places it outside the heap. */
+    private static final int PART_BYTES = RequestMemory.HEAP_BLOCK_BYTES_MAX;
+
+    /** A writer's array grows by doubling, and is copied once more when the part ends. */
+    private static final int HEAP_PER_ENCODED_BYTE = 3;
+
+    private static final int HEAP_PER_STREAM = 1024;
+    private static final int HEAP_PER_NAME = 128;
+    private static final int CHARGE_STEP_BYTES = 16 << 10;
+
+    private final int shard;
+    private final RequestMemory memory;
+    private final List<IngestPart> parts = new ArrayList<>();
+    private final Map<String, EventBatchWriter> writers = new LinkedHashMap<>();
+    private int encodedBytes;
+    private long heapBytes;
+    private long chargedBytes;
+
+    PartBuilder(int shard, RequestMemory memory) {
+        this.shard = shard;
+        this.memory = memory;
+    }
+
+    void add(String stream, LogEvent event) {
+        EventBatchWriter writer = writers.get(stream);
+        if (writer == null) {
+            writer = new EventBatchWriter();
+            writers.put(stream, writer);
+            heapBytes += HEAP_PER_STREAM;
+        }
+        int sizeBefore = writer.size();
+        int namesBefore = writer.nameCount();
+        writer.add(event);
+        int added = writer.size() - sizeBefore;
+        encodedBytes += added;
+        heapBytes +=
+                (long) HEAP_PER_ENCODED_BYTE * added
+                        + (long) HEAP_PER_NAME * (writer.nameCount() - namesBefore);
+        if (heapBytes > chargedBytes) {
+            long more = heapBytes - chargedBytes + CHARGE_STEP_BYTES;
+            memory.countHeap(more);
+            chargedBytes += more;
+        }
+        if (encodedBytes > PART_BYTES) endPart();
+    }
+
+    List<IngestPart> finish() {
+        if (!writers.isEmpty()) endPart();
+        return parts;
+    }
+
+    private void endPart() {
+        List<byte[]> batches = writers.values().stream().map(EventBatchWriter::toBytes).toList();
+        ByteBuffer block = memory.allocate(batches.stream().mapToLong(batch -> batch.length).sum());
+        var streams = new ArrayList<IngestPart.StreamEvents>();
+        writers.forEach(
+                (stream, writer) -> {
+                    byte[] batch = batches.get(streams.size());
+                    ByteBuffer slice = block.slice(block.position(), batch.length);
+                    block.put(batch);
+                    streams.add(new IngestPart.StreamEvents(stream, writer.count(), slice));
+                });
+        parts.add(new IngestPart(shard, parts.size(), streams));
+        // The description of each stream stays on the heap until the request ends.
+        memory.uncountHeap(chargedBytes - (long) HEAP_PER_STREAM * streams.size());
+        writers.clear();
+        encodedBytes = 0;
+        heapBytes = 0;
+        chargedBytes = 0;
+    }
+}
