@@ -1,5 +1,6 @@
 package io.lynse.query.expression;
 
+import io.lynse.query.api.QueryException;
 import io.lynse.query.event.LogEvent;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.FieldColumn;
@@ -17,13 +18,16 @@ import java.util.Map;
  * <p>{@code source} and {@code sourcetype} are aliases of {@code _source} and {@code _sourcetype},
  * unless a command has created a field with the name of the alias.
  */
-public final class Row {
+public final class Row implements FieldLookup {
+    static final int COMPUTED_CHARS_MAX = 8 << 20;
+
     /** A null value hides the stored field. */
     private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
 
     private @Nullable ChunkReader reader;
     private String stream = "";
     private int position;
+    private long computedChars;
 
     /** Returns the built-in field that an alias stands for, or else the name itself. */
     public static String resolveAlias(String field) {
@@ -50,6 +54,7 @@ public final class Row {
         this.stream = stream;
         this.reader = reader;
         this.position = position;
+        computedChars = 0;
         if (!values.isEmpty()) values.clear();
         return this;
     }
@@ -57,11 +62,13 @@ public final class Row {
     /** Makes this row a copy of plain values. */
     public Row reset(Map<String, ? extends @Nullable Object> fields) {
         reader = null;
+        computedChars = 0;
         values.clear();
         values.putAll(fields);
         return this;
     }
 
+    @Override
     public @Nullable Object get(String field) {
         if (!values.isEmpty()) {
             String name = values.containsKey(field) ? field : resolveAlias(field);
@@ -86,7 +93,17 @@ public final class Row {
                 && !values.containsKey(resolveAlias(field));
     }
 
+    /** Sets a field. Throws QUERY_MEMORY_EXCEEDED if too much text was assigned to this row. */
     public void set(String field, @Nullable Object value) {
+        if (value instanceof String text) computedChars += text.length();
+        if (computedChars > COMPUTED_CHARS_MAX) {
+            throw new QueryException(
+                    QueryException.Code.QUERY_MEMORY_EXCEEDED,
+                    "The strings computed for one row exceed the limit of "
+                            + COMPUTED_CHARS_MAX
+                            + " characters.",
+                    "Assign fewer fields, or shorten their values with substr.");
+        }
         values.put(field, value);
     }
 
@@ -99,7 +116,9 @@ public final class Row {
     public void retain(List<String> fields) {
         var kept = new LinkedHashMap<String, @Nullable Object>();
         for (String field : fields) kept.put(field, get(field));
-        reset(kept);
+        reader = null;
+        values.clear();
+        values.putAll(kept);
     }
 
     /** Returns the fields that are not null, in output order, in a new map. */

@@ -1,11 +1,96 @@
 package io.lynse.query.syntax;
 
+import io.lynse.query.api.QueryException;
+
+import org.antlr.v4.runtime.CharStreams;
+import org.antlr.v4.runtime.CommonToken;
+import org.antlr.v4.runtime.CommonTokenStream;
+import org.antlr.v4.runtime.ParserRuleContext;
+import org.antlr.v4.runtime.Token;
+import org.antlr.v4.runtime.atn.PredictionMode;
+import org.antlr.v4.runtime.tree.ErrorNode;
+import org.antlr.v4.runtime.tree.ParseTreeListener;
+import org.antlr.v4.runtime.tree.TerminalNode;
+
+import java.util.Locale;
+
 /** Parses the text of a log query. */
 public final class QueryParser {
+    static final int CHARS_MAX = 65_536;
+    static final int NESTING_MAX = 50;
+
     private QueryParser() {}
 
-    /** Throws QueryException. Blank text gives a pipeline without sources and stages. */
+    /**
+     * Parses a query. Blank text gives a pipeline without sources and stages.
+     *
+     * @throws QueryException INVALID_QUERY, UNSUPPORTED_COMMAND or QUERY_TOO_LARGE
+     */
     public static Pipeline parse(String text) {
-        throw new UnsupportedOperationException(text);
+        if (text.length() > CHARS_MAX) {
+            throw new QueryException(
+                    QueryException.Code.QUERY_TOO_LARGE,
+                    "The query has "
+                            + text.length()
+                            + " characters. The limit is "
+                            + CHARS_MAX
+                            + ".",
+                    "Shorten the query, or split it into several queries.");
+        }
+        var tokens = new CommonTokenStream(new PipelineLexer(CharStreams.fromString(text)));
+        markLeadingKeyword(tokens);
+        var parser = new PipelineParser(tokens);
+        parser.getInterpreter().setPredictionMode(PredictionMode.SLL);
+        parser.removeErrorListeners();
+        parser.addErrorListener(new SyntaxErrors());
+        parser.addParseListener(new NestingLimit());
+        return PipelineBuilder.build(parser.query());
+    }
+
+    /** Recognizes the words that are keywords only at the start, and ordinary words elsewhere. */
+    private static void markLeadingKeyword(CommonTokenStream tokens) {
+        if (!(tokens.LT(1) instanceof CommonToken first) || first.getType() != PipelineLexer.WORD)
+            return;
+        Token next = tokens.LT(2);
+        boolean isField =
+                next.getType() == PipelineLexer.COMPARISON
+                        || next.getType() == PipelineLexer.IN_OPEN;
+        boolean isLast = next.getType() == Token.EOF || next.getType() == PipelineLexer.PIPE;
+        first.setType(
+                switch (first.getText().toLowerCase(Locale.ROOT)) {
+                    case "from" -> isField ? PipelineLexer.WORD : PipelineLexer.FROM;
+                    case "index" ->
+                            next.getText().matches("==?")
+                                    ? PipelineLexer.INDEX
+                                    : PipelineLexer.WORD;
+                    case "search" -> isField || isLast ? PipelineLexer.WORD : PipelineLexer.SEARCH;
+                    default -> PipelineLexer.WORD;
+                });
+    }
+
+    /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
+    private static final class NestingLimit implements ParseTreeListener {
+        private final int[] depthByRule = new int[PipelineParser.ruleNames.length];
+
+        @Override
+        public void enterEveryRule(ParserRuleContext rule) {
+            if (depthByRule[rule.getRuleIndex()]++ > NESTING_MAX) {
+                throw SyntaxErrors.tooLarge(
+                        rule.getStart(),
+                        "the nesting is deeper than " + NESTING_MAX + " levels",
+                        "Remove parentheses, or compute a part in a separate eval command.");
+            }
+        }
+
+        @Override
+        public void exitEveryRule(ParserRuleContext rule) {
+            depthByRule[rule.getRuleIndex()]--;
+        }
+
+        @Override
+        public void visitTerminal(TerminalNode node) {}
+
+        @Override
+        public void visitErrorNode(ErrorNode node) {}
     }
 }

@@ -39,6 +39,8 @@ public sealed interface Stage {
     record Rex(String field, String regex) implements RowWise {}
 
     /**
+     * Extracts fields from the text of a field.
+     *
      * @param prefix empty, or the text to put before each name, including the dot
      */
     record Parse(Format format, String field, String prefix) implements RowWise {

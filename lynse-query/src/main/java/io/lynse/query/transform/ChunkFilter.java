@@ -1,20 +1,196 @@
 package io.lynse.query.transform;
 
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.expression.CaseFolding;
+import io.lynse.query.expression.CompiledExpression;
+import io.lynse.query.expression.CompiledSearch;
+import io.lynse.query.expression.FieldLookup;
+import io.lynse.query.expression.Row;
 import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.FieldColumn;
+import io.lynse.query.syntax.ComparisonOperator;
+import io.lynse.query.syntax.DecimalText;
+import io.lynse.query.syntax.Expr;
+import io.lynse.query.syntax.SearchCondition;
 import io.lynse.query.syntax.Stage;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
-/** Evaluates a search or where stage on the unmodified events of a chunk. Thread-safe. */
+/**
+ * Evaluates a search or where stage on the unmodified events of a chunk. Thread-safe.
+ *
+ * <p>The result always equals that of {@link RowTransform}, but the filter reads less data. The
+ * chunk searches its lines for ASCII text. A column is not read if the chunk rules out the value. A
+ * condition on one field is evaluated once per dictionary code.
+ */
 public final class ChunkFilter {
-    private ChunkFilter() {}
+    private static final Pattern WILDCARD_OR_NOT_ASCII = Pattern.compile("[*\\P{ASCII}]");
+
+    private static final byte UNKNOWN = 0;
+    private static final byte KEEP = 1;
+    private static final byte DROP = 2;
+
+    private interface Step {
+        void retain(String stream, ChunkReader reader, BitSet rows);
+    }
+
+    private final Step root;
+
+    private ChunkFilter(Step root) {
+        this.root = root;
+    }
 
     public static ChunkFilter of(Stage.Filtering stage) {
-        throw new UnsupportedOperationException();
+        return new ChunkFilter(
+                switch (stage) {
+                    case Stage.Search(var condition) -> search(condition);
+                    case Stage.Where(var condition) -> where(condition);
+                });
     }
 
     /** Clears exactly the rows that the stage drops. */
     public void retain(String stream, ChunkReader reader, BitSet rows) {
-        throw new UnsupportedOperationException();
+        if (!rows.isEmpty()) root.retain(stream, reader, rows);
+    }
+
+    private static Step search(SearchCondition condition) {
+        return switch (condition) {
+            case SearchCondition.All(var operands) ->
+                    all(operands.stream().map(ChunkFilter::search).toList());
+            case SearchCondition.Any(var operands) ->
+                    any(operands.stream().map(ChunkFilter::search).toList());
+            case SearchCondition.Not(var operand) -> not(search(operand));
+            case SearchCondition.Text(String text) -> {
+                boolean exact =
+                        CaseFolding.isAscii(text)
+                                && WILDCARD_OR_NOT_ASCII
+                                                .splitAsStream(text)
+                                                .filter(part -> !part.isEmpty())
+                                                .count()
+                                        <= 1;
+                yield exact
+                        ? containing(text)
+                        : all(List.of(containing(text), evaluate(condition)));
+            }
+            case SearchCondition.Term(String token) ->
+                    all(List.of(containing(token), evaluate(condition)));
+            case SearchCondition.FieldIn(String field, var values) ->
+                    ifPresent(field, values, evaluate(condition));
+            case SearchCondition.FieldTest(String field, var operator, String value) ->
+                    operator == ComparisonOperator.EQUAL
+                            ? ifPresent(field, List.of(value), evaluate(condition))
+                            : evaluate(condition);
+        };
+    }
+
+    /** Only true rows are kept, so AND and OR are set operations. NOT is not, because of null. */
+    private static Step where(Expr condition) {
+        return switch (condition) {
+            case Expr.And(var operands) -> all(operands.stream().map(ChunkFilter::where).toList());
+            case Expr.Or(var operands) -> any(operands.stream().map(ChunkFilter::where).toList());
+            case Expr.Compare(Expr.Field(String field), var operator, Expr.Literal(String value))
+                    when operator == ComparisonOperator.EQUAL ->
+                    ifPresent(field, List.of(value), evaluate(condition));
+            default -> evaluate(condition);
+        };
+    }
+
+    private static Step all(List<Step> steps) {
+        return (stream, reader, rows) -> {
+            for (int i = 0; i < steps.size() && !rows.isEmpty(); i++)
+                steps.get(i).retain(stream, reader, rows);
+        };
+    }
+
+    private static Step any(List<Step> steps) {
+        return not(all(steps.stream().map(ChunkFilter::not).toList()));
+    }
+
+    private static Step not(Step step) {
+        return (stream, reader, rows) -> {
+            var matches = (BitSet) rows.clone();
+            step.retain(stream, reader, matches);
+            rows.andNot(matches);
+        };
+    }
+
+    /** Keeps the lines that contain every ASCII part of a pattern, in any order. */
+    private static Step containing(String pattern) {
+        var steps = new ArrayList<Step>();
+        for (String part : WILDCARD_OR_NOT_ASCII.split(CaseFolding.fold(pattern), 0)) {
+            if (!part.isEmpty())
+                steps.add((_, reader, rows) -> reader.retainContaining(part, rows));
+        }
+        return all(steps);
+    }
+
+    /** Skips a test for equality in a chunk that has none of the values. */
+    private static Step ifPresent(String field, List<String> values, Step test) {
+        String column = Row.columnName(field);
+        if (column == null || !values.stream().allMatch(ChunkFilter::hasOneSpelling)) return test;
+        List<String> folded = values.stream().map(CaseFolding::fold).toList();
+        return (stream, reader, rows) -> {
+            if (folded.stream().anyMatch(value -> reader.mayHaveValue(column, value)))
+                test.retain(stream, reader, rows);
+            else rows.clear();
+        };
+    }
+
+    /** A number can be stored with another spelling, such as 1.50 for 1.5. */
+    private static boolean hasOneSpelling(String value) {
+        return !value.isEmpty()
+                && !WILDCARD_OR_NOT_ASCII.matcher(value).find()
+                && DecimalText.parse(value) == null;
+    }
+
+    private static Step evaluate(SearchCondition condition) {
+        CompiledSearch search = CompiledSearch.of(condition);
+        return evaluate(search.fields(), search::matches);
+    }
+
+    private static Step evaluate(Expr condition) {
+        CompiledExpression expression = CompiledExpression.of(condition);
+        return evaluate(expression.fields(), expression::isTrue);
+    }
+
+    private static Step evaluate(Set<String> fields, Predicate<FieldLookup> test) {
+        if (Set.of(LogEvent.INDEX).containsAll(fields)) {
+            return (stream, _, rows) -> {
+                if (!test.test(_ -> stream)) rows.clear();
+            };
+        }
+        String column = fields.size() == 1 ? Row.columnName(fields.iterator().next()) : null;
+        if (column != null) return (_, reader, rows) -> retainByCode(reader, column, test, rows);
+        return (stream, reader, rows) -> {
+            var row = new Row();
+            for (int at = rows.nextSetBit(0); at >= 0; at = rows.nextSetBit(at + 1)) {
+                if (!test.test(row.reset(stream, reader, at))) rows.clear(at);
+            }
+        };
+    }
+
+    private static void retainByCode(
+            ChunkReader reader, String name, Predicate<FieldLookup> test, BitSet rows) {
+        FieldColumn column = reader.column(name);
+        if (column == null) {
+            if (!test.test(_ -> null)) rows.clear();
+            return;
+        }
+        var results = new byte[column.codeCount()];
+        long[] words = rows.toLongArray();
+        for (int word = 0; word < words.length; word++) {
+            for (long rest = words[word]; rest != 0; rest &= rest - 1) {
+                int code = column.code(word * Long.SIZE + Long.numberOfTrailingZeros(rest));
+                if (results[code] == UNKNOWN)
+                    results[code] = test.test(_ -> column.value(code)) ? KEEP : DROP;
+                if (results[code] == DROP) words[word] ^= Long.lowestOneBit(rest);
+            }
+        }
+        rows.and(BitSet.valueOf(words));
     }
 }

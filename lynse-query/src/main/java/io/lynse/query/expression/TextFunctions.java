@@ -1,0 +1,115 @@
+package io.lynse.query.expression;
+
+import io.lynse.query.api.QueryException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.Locale;
+
+/** The operators and functions on text. Positions and lengths count code points. */
+final class TextFunctions {
+    /** Twice the size of the longest line. */
+    static final int CHARS_MAX = 2 << 20;
+
+    private TextFunctions() {}
+
+    static String join(String left, String right) {
+        requireWithinLimit(left.length() + right.length());
+        return left + right;
+    }
+
+    private static void requireWithinLimit(int chars) {
+        if (chars <= CHARS_MAX) return;
+        throw new QueryException(
+                QueryException.Code.QUERY_MEMORY_EXCEEDED,
+                "A computed string is longer than the limit of " + CHARS_MAX + " characters.",
+                "Shorten its parts with substr.");
+    }
+
+    static long length(Object value) {
+        String text = Values.text(value);
+        return text.codePointCount(0, text.length());
+    }
+
+    static String lower(Object value) {
+        return Values.text(value).toLowerCase(Locale.ROOT);
+    }
+
+    static String upper(Object value) {
+        return Values.text(value).toUpperCase(Locale.ROOT);
+    }
+
+    /** A start of 1 or 0 is the first character. A negative start counts from the end. */
+    static String substring(String text, long start, long length) {
+        int size = text.codePointCount(0, text.length());
+        int first = Math.clamp(start < 0 ? size + start : start - 1, 0, size);
+        int from = text.offsetByCodePoints(0, first);
+        return text.substring(
+                from, text.offsetByCodePoints(from, Math.clamp(length, 0, size - first)));
+    }
+
+    /** After a mismatch, only the last {@code %} is retried, so the cost is at most quadratic. */
+    static boolean like(String text, String pattern) {
+        int at = 0;
+        int next = 0;
+        int retryAt = 0;
+        int retryNext = -1;
+        while (at < text.length()) {
+            int expected = next < pattern.length() ? pattern.codePointAt(next) : -1;
+            int actual = text.codePointAt(at);
+            if (expected == '%') {
+                retryNext = ++next;
+                retryAt = at;
+            } else if (expected == '_' || expected == actual) {
+                at += Character.charCount(actual);
+                next += Character.charCount(expected);
+            } else if (retryNext >= 0) {
+                retryAt += Character.charCount(text.codePointAt(retryAt));
+                at = retryAt;
+                next = retryNext;
+            } else {
+                return false;
+            }
+        }
+        while (next < pattern.length() && pattern.charAt(next) == '%') next++;
+        return next == pattern.length();
+    }
+
+    /** Formats in UTC. An unknown directive is copied unchanged. */
+    static @Nullable String formatTime(Object value, Object format) {
+        Instant instant = Values.time(value);
+        if (instant == null) return null;
+        LocalDateTime time = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
+        String directives = Values.text(format);
+        var text = new StringBuilder();
+        int at = 0;
+        while (at < directives.length()) {
+            char next = directives.charAt(at++);
+            if (next == '%' && at < directives.length())
+                append(text, directives.charAt(at++), time);
+            else text.append(next);
+        }
+        requireWithinLimit(text.length());
+        return text.toString();
+    }
+
+    private static void append(StringBuilder text, char directive, LocalDateTime time) {
+        switch (directive) {
+            case 'Y' -> text.append(time.getYear());
+            case 'm' -> appendTwoDigits(text, time.getMonthValue());
+            case 'd' -> appendTwoDigits(text, time.getDayOfMonth());
+            case 'H' -> appendTwoDigits(text, time.getHour());
+            case 'M' -> appendTwoDigits(text, time.getMinute());
+            case 'S' -> appendTwoDigits(text, time.getSecond());
+            case '%' -> text.append('%');
+            default -> text.append('%').append(directive);
+        }
+    }
+
+    private static void appendTwoDigits(StringBuilder text, int number) {
+        text.append(number / 10).append(number % 10);
+    }
+}

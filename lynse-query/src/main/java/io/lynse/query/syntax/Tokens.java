@@ -1,0 +1,96 @@
+package io.lynse.query.syntax;
+
+import org.antlr.v4.runtime.Token;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Converts single tokens to their values. */
+final class Tokens {
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([\"\\\\])");
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)([a-z]*)");
+
+    private Tokens() {}
+
+    /** Returns the text without its quotes and escapes. */
+    static String text(Token token) {
+        String text = token.getText();
+        return switch (token.getType()) {
+            case PipelineLexer.STRING ->
+                    ESCAPE.matcher(text.substring(1, text.length() - 1)).replaceAll("$1");
+            case PipelineLexer.QUOTED_NAME ->
+                    text.substring(1, text.length() - 1).replace("''", "'");
+            default -> text;
+        };
+    }
+
+    static String fieldName(Token token) {
+        String name = text(token);
+        if (name.isEmpty())
+            throw SyntaxErrors.invalid(token, "the field name is empty", "Name a field.");
+        return name;
+    }
+
+    static String lowerCase(Token token) {
+        return token.getText().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the constants by their names in a query. */
+    static <E extends Enum<E>> Map<String, E> byName(E[] constants) {
+        return Arrays.stream(constants)
+                .collect(
+                        Collectors.toUnmodifiableMap(
+                                each -> each.name().toLowerCase(Locale.ROOT), Function.identity()));
+    }
+
+    static <E> E lookUp(Token token, String kind, Map<String, E> known) {
+        E found = known.get(lowerCase(token));
+        if (found == null) throw SyntaxErrors.unknown(token, kind, known.keySet());
+        return found;
+    }
+
+    static int count(Token token) {
+        try {
+            return Integer.parseInt(token.getText());
+        } catch (NumberFormatException overflow) {
+            throw SyntaxErrors.invalid(
+                    token, "the count is too large", "Use at most " + Integer.MAX_VALUE + ".");
+        }
+    }
+
+    static long durationNanos(Token token) {
+        Matcher parts = DURATION.matcher(lowerCase(token));
+        if (parts.matches()) {
+            BigDecimal nanos =
+                    new BigDecimal(parts.group(1))
+                            .multiply(BigDecimal.valueOf(unitMillis(parts.group(2))))
+                            .movePointRight(6);
+            if (nanos.toBigInteger().bitLength() < Long.SIZE && nanos.longValue() > 0)
+                return nanos.longValue();
+        }
+        throw SyntaxErrors.invalid(
+                token,
+                SyntaxErrors.quote(token.getText()) + " is not a valid span",
+                "Use a positive number and one of the units ms, s, m, h, d and w, as in span=5m."
+                        + " The limit is 292 years.");
+    }
+
+    /** Returns 0 for an unknown unit. */
+    private static long unitMillis(String unit) {
+        return switch (unit) {
+            case "ms" -> 1;
+            case "", "s", "sec" -> 1_000;
+            case "m", "min" -> 60_000;
+            case "h", "hr" -> 3_600_000;
+            case "d" -> 86_400_000;
+            case "w" -> 604_800_000;
+            default -> 0;
+        };
+    }
+}
