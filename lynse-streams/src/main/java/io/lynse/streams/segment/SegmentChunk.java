@@ -32,6 +32,6 @@ record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry) implements 
 
     @Override
     public ChunkReader open() {
-        throw new UnsupportedOperationException();
+        return new SegmentChunkReader(this);
     }
 }

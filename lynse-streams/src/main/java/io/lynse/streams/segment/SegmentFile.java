@@ -153,7 +153,7 @@ public final class SegmentFile implements AutoCloseable {
     }
 
     /** Runs a read, reports corruption to the listener, and converts failures to Unavailable. */
-    <T extends @Nullable Object> T readForQuery(Supplier<T> read) {
+    <T> T readForQuery(Supplier<T> read) {
         try {
             return read.get();
         } catch (CorruptSegmentException corrupt) {

@@ -1,29 +1,139 @@
 package io.lynse.streams.segment;
 
 import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.LogEvent;
+import io.lynse.streams.segment.codec.ByteSink;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32;
 
-/** Writes one segment file. Not thread-safe. */
+/**
+ * Writes one segment file, and holds at most one chunk in memory. Events should arrive in the order
+ * of their sequence numbers, because a lower number starts another chunk. After an exception, only
+ * {@link #close} may be called. Not thread-safe.
+ */
 public final class SegmentFileWriter implements AutoCloseable {
-    private SegmentFileWriter() {}
+    private final Path path;
+    private final FileChannel channel;
+    private final FrameWriter frames;
+    private final CRC32 crc = new CRC32();
+    private final List<ChunkEntry> entries = new ArrayList<>();
+    private final ByteSink encoded = new ByteSink();
+    private final LogEvent event = new LogEvent();
+    private ChunkEncoder pending = new ChunkEncoder();
+    private long length;
+    private boolean finished;
+
+    private SegmentFileWriter(Path path, Compression compression) throws IOException {
+        this.path = path;
+        frames = new FrameWriter(compression);
+        channel =
+                FileChannel.open(
+                        path,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.TRUNCATE_EXISTING);
+    }
 
     /** Creates the file, or truncates it if it exists. */
     public static SegmentFileWriter create(Path path, Compression compression) throws IOException {
-        return new SegmentFileWriter();
+        var writer = new SegmentFileWriter(path, compression);
+        try {
+            writer.write(SegmentFormat.header());
+        } catch (IOException | RuntimeException failure) {
+            try (writer) {
+                throw failure;
+            }
+        }
+        return writer;
     }
 
-    public void add(long firstSequence, EventBatch batch) throws IOException {}
+    /** Adds the events of a batch, which have consecutive sequence numbers. */
+    public void add(long firstSequence, EventBatch batch) throws IOException {
+        long sequence = firstSequence;
+        for (EventBatch.Reader in = batch.reader(); in.next(event); ) addEvent(sequence++, event);
+    }
 
-    public void addAll(SegmentFile source) throws IOException {}
+    /**
+     * Adds all events of a segment. A chunk that is at least half full is copied without decoding,
+     * and keeps its compression. Consecutive smaller chunks are combined.
+     *
+     * @throws CorruptSegmentException if the source is corrupt
+     */
+    public void addAll(SegmentFile source) throws IOException {
+        source.readForMaintenance(
+                () -> {
+                    for (SegmentChunk chunk : source.index()) {
+                        if (ChunkEncoder.isSmall(chunk.entry()))
+                            new ChunkDecoder(chunk).forEachEvent(this::addEvent);
+                        else copy(chunk);
+                    }
+                });
+    }
+
+    private void addEvent(long sequence, LogEvent next) throws IOException {
+        if (!pending.accepts(sequence)) writePendingChunk();
+        pending.add(sequence, next);
+    }
+
+    private void copy(SegmentChunk chunk) throws IOException {
+        writePendingChunk();
+        ChunkEntry entry = chunk.entry();
+        write(
+                chunk.file()
+                        .newFrameReader()
+                        .readChecksummed(chunk.offset(), entry.bytes(), entry.crc32c()),
+                entry.bytes());
+        entries.add(entry);
+    }
+
+    private void writePendingChunk() throws IOException {
+        if (pending.isEmpty()) return;
+        entries.add(pending.encode(frames, encoded));
+        write(encoded);
+        pending = new ChunkEncoder();
+    }
+
+    private void write(ByteSink bytes) throws IOException {
+        write(bytes.array(), bytes.size());
+    }
+
+    private void write(byte[] bytes, int count) throws IOException {
+        for (int done = 0; done < count; )
+            done +=
+                    channel.write(
+                            ByteBuffer.wrap(
+                                    bytes,
+                                    done,
+                                    Math.min(count - done, LocalSegmentInput.IO_BYTES_MAX)));
+        crc.update(bytes, 0, count);
+        length += count;
+    }
 
     /** Completes and closes the file, without an fsync. */
     public SegmentDescription finish() throws IOException {
-        throw new IOException("not implemented");
+        writePendingChunk();
+        write(SegmentFormat.indexAndFooter(entries));
+        channel.close();
+        finished = true;
+        return SegmentDescription.of(length, (int) crc.getValue(), entries);
     }
 
     /** Closes the file, and deletes it unless {@link #finish} succeeded. */
     @Override
-    public void close() throws IOException {}
+    public void close() throws IOException {
+        if (finished) return;
+        try {
+            channel.close();
+        } finally {
+            Files.deleteIfExists(path);
+        }
+    }
 }

@@ -1,0 +1,144 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.event.FieldType;
+import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.segment.codec.BloomPages;
+import io.lynse.streams.segment.codec.ByteCursor;
+import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.segment.codec.ValueBounds;
+import io.lynse.streams.segment.codec.ValueList;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Locates the parts of a chunk. The notation is that of {@link SegmentFormat}. See also {@link
+ * PackedLongs}, {@link ValueList}, {@link BloomPages} and {@link RowTemplate}.
+ *
+ * <pre>
+ * chunk     = times sequences column(templates) { column(field) } directory
+ * times     = frame( first:i64 scale packed(offsets) )      time = first + scale * offset
+ * sequences = frame( runCount { firstSequence length } )
+ * column    = values [ rows ] { bloomPage:128 crc }
+ * values    = frame( [ packed(type of each value) ] valueList )
+ * rows      = frame( [ packed(rows with the field) ] [ packed(value of each such row) ] )
+ * directory = frame( timesBytes sequencesBytes fieldCount info(templates) { info(field) } )
+ * info      = nameBytes name typeMask:u8 { rowCount } valueCount
+ *             lengthMin lengthMax characters:16 valuesBytes rowsBytes bloomPages
+ * </pre>
+ *
+ * <ul>
+ *   <li>{@code typeMask} has a bit for the code of each type in the column, and one {@code
+ *       rowCount} follows per bit. The type of each value is stored only if there are several
+ *       types.
+ *   <li>The rows with the field are omitted if all rows have it.
+ *   <li>The value of each row is omitted if there is one value (a constant column), or one value
+ *       per row (a plain column). Otherwise the values are a dictionary.
+ *   <li>The {@code rows} frame is omitted if it would be empty.
+ *   <li>The Bloom filter holds the XXH3 hash of each value in ASCII lower case.
+ * </ul>
+ *
+ * @param offset the position of the chunk in the file
+ */
+record ChunkDirectory(
+        long offset,
+        int timesBytes,
+        int sequencesBytes,
+        ColumnInfo templates,
+        List<ColumnInfo> fields) {
+    static final int BLOOM_PAGE_BYTES = BloomPages.PAGE_BYTES + Integer.BYTES;
+
+    /**
+     * @param types the number of rows of each type, in the order of the type codes
+     * @param offset the position of the column, which is not stored
+     */
+    record ColumnInfo(
+            String name,
+            List<FieldSummary> types,
+            int valueCount,
+            ValueBounds bounds,
+            long offset,
+            int valuesBytes,
+            int rowsBytes,
+            int bloomPages) {
+
+        /** Returns the number of rows that have the field. */
+        int rowCount() {
+            long count = 0;
+            for (FieldSummary type : types) count += type.count();
+            return (int) count;
+        }
+
+        long rowsOffset() {
+            return offset + valuesBytes;
+        }
+
+        long bloomPageOffset(int page) {
+            return rowsOffset() + rowsBytes + (long) page * BLOOM_PAGE_BYTES;
+        }
+
+        long end() {
+            return bloomPageOffset(bloomPages);
+        }
+
+        private void writeTo(ByteSink out) {
+            byte[] text = name.getBytes(StandardCharsets.UTF_8);
+            out.writeVarint(text.length);
+            out.write(text, 0, text.length);
+            int typeMask = 0;
+            for (FieldSummary type : types) typeMask |= 1 << type.type().code();
+            out.writeByte(typeMask);
+            for (FieldSummary type : types) out.writeVarint(type.count());
+            out.writeVarint(valueCount);
+            bounds.writeTo(out);
+            out.writeVarint(valuesBytes);
+            out.writeVarint(rowsBytes);
+            out.writeVarint(bloomPages);
+        }
+
+        private static ColumnInfo readFrom(ByteCursor in, long offset) {
+            int nameBytes = in.readVarint();
+            var name =
+                    new String(in.array(), in.skip(nameBytes), nameBytes, StandardCharsets.UTF_8);
+            var types = new ArrayList<FieldSummary>(1);
+            for (int mask = in.readByte(); mask != 0; mask &= mask - 1)
+                types.add(
+                        new FieldSummary(
+                                name,
+                                FieldType.of(Integer.numberOfTrailingZeros(mask)),
+                                in.readVarint()));
+            return new ColumnInfo(
+                    name,
+                    types,
+                    in.readVarint(),
+                    ValueBounds.readFrom(in),
+                    offset,
+                    in.readVarint(),
+                    in.readVarint(),
+                    in.readVarint());
+        }
+    }
+
+    void writeTo(ByteSink out) {
+        out.writeVarint(timesBytes);
+        out.writeVarint(sequencesBytes);
+        out.writeVarint(fields.size());
+        templates.writeTo(out);
+        for (ColumnInfo field : fields) field.writeTo(out);
+    }
+
+    static ChunkDirectory readFrom(ByteCursor in, long offset) {
+        int timesBytes = in.readVarint();
+        int sequencesBytes = in.readVarint();
+        int fieldCount = in.readVarint();
+        ColumnInfo templates = ColumnInfo.readFrom(in, offset + timesBytes + sequencesBytes);
+        var fields = new ArrayList<ColumnInfo>(fieldCount);
+        for (ColumnInfo previous = templates; fields.size() < fieldCount; ) {
+            previous = ColumnInfo.readFrom(in, previous.end());
+            fields.add(previous);
+        }
+        return new ChunkDirectory(offset, timesBytes, sequencesBytes, templates, fields);
+    }
+}

@@ -1,0 +1,160 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.event.FieldType;
+import io.lynse.query.event.LogEvent;
+import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
+import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.PackedLongs;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Collects the events of one chunk, and encodes them as {@link ChunkDirectory} describes. */
+final class ChunkEncoder {
+    static final int EVENTS_MAX = 8192;
+
+    /** The limit of the raw lines, the field names, and the values that are not in a raw line. */
+    static final int INPUT_BYTES_MAX = 2 << 20;
+
+    /** Every query reads the directory, so a small one is not worth decompressing. */
+    private static final int PLAIN_DIRECTORY_BYTES_MAX = 4096;
+
+    private final ColumnEncoder templates = new ColumnEncoder("", 0);
+    private final Map<String, ColumnEncoder> columns = new LinkedHashMap<>();
+    private final ByteSink template = new ByteSink();
+
+    /** The columns of the previous event's fields, which the next event usually repeats. */
+    private ColumnEncoder[] eventColumns = new ColumnEncoder[0];
+
+    private long[] holes = new long[0];
+    private long[] times = new long[16];
+    private long[] sequences = new long[16];
+    private int count;
+    private long rawBytes;
+    private long inputBytes;
+    private long eventHash;
+
+    /** Returns whether a chunk is less than half full, so that a merge should encode it again. */
+    static boolean isSmall(ChunkEntry chunk) {
+        return chunk.events() < EVENTS_MAX / 2 && chunk.inputBytes() < INPUT_BYTES_MAX / 2;
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns false if the chunk is full, or if the sequence numbers would not ascend. */
+    boolean accepts(long sequence) {
+        return count == 0
+                || (count < EVENTS_MAX
+                        && inputBytes < INPUT_BYTES_MAX
+                        && sequence > sequences[count - 1]);
+    }
+
+    void add(long sequence, LogEvent event) {
+        if (count == times.length) {
+            times = Arrays.copyOf(times, 2 * count);
+            sequences = Arrays.copyOf(sequences, 2 * count);
+        }
+        if (event.fieldCount() > eventColumns.length) {
+            eventColumns = Arrays.copyOf(eventColumns, event.fieldCount());
+            holes = new long[event.fieldCount()];
+        }
+        long fieldsHash = 0;
+        for (int i = 0; i < event.fieldCount(); i++) {
+            LogEvent.Field field = event.field(i);
+            ColumnEncoder column = column(i, field.name());
+            long textHash =
+                    column.add(count, field.type(), field.bytes(), field.offset(), field.length());
+            fieldsHash += EventHash.ofField(column.nameHash(), field.type(), textHash);
+            if (event.offsetInRaw(field) < 0) inputBytes += field.length() + 1;
+        }
+        template.truncate(0);
+        RowTemplate.write(event, eventColumns, holes, template);
+        templates.add(count, FieldType.STRING, template.array(), 0, template.size());
+        times[count] = event.timeNanos();
+        sequences[count++] = sequence;
+        rawBytes += event.rawLength();
+        inputBytes += event.rawLength();
+        eventHash += EventHash.of(sequence, event, fieldsHash);
+    }
+
+    private ColumnEncoder column(int position, String name) {
+        ColumnEncoder column = eventColumns[position];
+        if (column != null && column.name().equals(name)) return column;
+        column = columns.get(name);
+        if (column == null) {
+            column = new ColumnEncoder(name, columns.size());
+            columns.put(name, column);
+            inputBytes += name.length();
+        }
+        eventColumns[position] = column;
+        return column;
+    }
+
+    /** Replaces the content of {@code out} with the chunk, which must not be empty. */
+    ChunkEntry encode(FrameWriter frames, ByteSink out) {
+        out.truncate(0);
+        int timesBytes = frames.write(encodeTimes(), out);
+        int sequencesBytes = frames.write(encodeSequences(), out);
+        ColumnInfo templateInfo =
+                templates.writeTo(out, frames, count, /* searchedByValue= */ false);
+        var fields = new ArrayList<ColumnInfo>();
+        for (ColumnEncoder column : columns.values())
+            fields.add(column.writeTo(out, frames, count, /* searchedByValue= */ true));
+        var directory = new ByteSink();
+        new ChunkDirectory(0, timesBytes, sequencesBytes, templateInfo, fields).writeTo(directory);
+        int directoryBytes =
+                directory.size() <= PLAIN_DIRECTORY_BYTES_MAX
+                        ? FrameWriter.writePlain(directory, out)
+                        : frames.write(directory, out);
+        var range = Arrays.stream(times, 0, count).summaryStatistics();
+        return new ChunkEntry(
+                out.size(),
+                directoryBytes,
+                FrameWriter.checksum(out.array(), 0, out.size()),
+                count,
+                rawBytes,
+                inputBytes,
+                range.getMin(),
+                range.getMax(),
+                sequences[0],
+                sequences[count - 1],
+                eventHash);
+    }
+
+    /** The scale is the largest power of ten, up to a second, that divides all offsets. */
+    private ByteSink encodeTimes() {
+        long scale = 1_000_000_000;
+        var offsets = new long[count];
+        for (int row = 0; row < count; row++) {
+            offsets[row] = times[row] - times[0];
+            while (offsets[row] % scale != 0) scale /= 10;
+        }
+        for (int row = 0; row < count; row++) offsets[row] /= scale;
+        var out = new ByteSink();
+        out.writeLong(times[0]);
+        out.writeVarint(scale);
+        PackedLongs.write(offsets, 0, count, out);
+        return out;
+    }
+
+    private ByteSink encodeSequences() {
+        var runs = new ByteSink();
+        int runCount = 0;
+        int start = 0;
+        for (int row = 1; row <= count; row++) {
+            if (row < count && sequences[row] == sequences[row - 1] + 1) continue;
+            runs.writeVarint(sequences[start]);
+            runs.writeVarint(row - start);
+            runCount++;
+            start = row;
+        }
+        var out = new ByteSink();
+        out.writeVarint(runCount);
+        out.write(runs.array(), 0, runs.size());
+        return out;
+    }
+}

@@ -1,0 +1,159 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.event.FieldType;
+import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.FieldColumn;
+import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
+import io.lynse.streams.segment.codec.BloomPages;
+import io.lynse.streams.segment.codec.ByteCursor;
+import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.IntegerValues;
+import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.segment.codec.ValueList;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * Reads one column of a chunk. The values and the rows are each read on first use. The code of a
+ * value is its index in the value list plus 1. Not thread-safe.
+ */
+final class ColumnDecoder implements FieldColumn {
+    /** A column in fewer than one of this many rows is not expanded to a code per row. */
+    private static final int SPARSE_RATIO = 16;
+
+    private static final int[] NONE = new int[0];
+
+    private final FrameReader frames;
+    private final ColumnInfo info;
+    private final int chunkRows;
+    private final ByteSink scratch = new ByteSink();
+    private @Nullable ValueList values;
+    private int[] types = NONE;
+
+    /** The code of each row, or of each element of {@link #sparseRows} if there are any. */
+    private int[] codes = NONE;
+
+    private int[] sparseRows = NONE;
+    private @Nullable Object @Nullable [] decoded;
+
+    ColumnDecoder(FrameReader frames, ColumnInfo info, int chunkRows) {
+        this.frames = frames;
+        this.info = info;
+        this.chunkRows = chunkRows;
+    }
+
+    /** Reads the whole column, so that the methods of {@link FieldColumn} cannot fail. */
+    ColumnDecoder load() {
+        values();
+        if (codes.length == 0) readRows();
+        return this;
+    }
+
+    private ValueList values() {
+        if (values == null) {
+            ByteCursor in = frames.read(info.offset(), info.valuesBytes());
+            if (info.types().size() > 1) types = PackedLongs.readInts(in, info.valueCount());
+            values = ValueList.read(in, info.valueCount());
+        }
+        return values;
+    }
+
+    private void readRows() {
+        int count = info.rowCount();
+        ByteCursor in =
+                info.rowsBytes() == 0
+                        ? new ByteCursor(new byte[0], 0)
+                        : frames.read(info.rowsOffset(), info.rowsBytes());
+        int[] rows = count < chunkRows ? PackedLongs.readInts(in, count) : NONE;
+        int[] present = readCodes(in, count);
+        if (count == chunkRows || count < chunkRows / SPARSE_RATIO) {
+            sparseRows = rows;
+            codes = present;
+        } else {
+            codes = new int[chunkRows];
+            for (int i = 0; i < count; i++) codes[rows[i]] = present[i];
+        }
+    }
+
+    private int[] readCodes(ByteCursor in, int count) {
+        boolean plain = info.valueCount() == count;
+        int[] present =
+                plain || info.valueCount() == 1 ? new int[count] : PackedLongs.readInts(in, count);
+        if (plain) for (int i = 0; i < count; i++) present[i] = i + 1;
+        else for (int i = 0; i < count; i++) present[i]++;
+        return present;
+    }
+
+    ColumnInfo info() {
+        return info;
+    }
+
+    @Override
+    public int codeCount() {
+        return info.valueCount() + 1;
+    }
+
+    @Override
+    public int code(int row) {
+        if (codes.length == 0) readRows();
+        if (sparseRows.length == 0) return codes[row];
+        int position = Arrays.binarySearch(sparseRows, row);
+        return position < 0 ? ABSENT : codes[position];
+    }
+
+    @Override
+    public @Nullable Object value(int code) {
+        if (code == ABSENT) return null;
+        if (decoded == null) decoded = new Object[codeCount()];
+        if (decoded[code] == null) decoded[code] = decode(code);
+        return decoded[code];
+    }
+
+    Object decode(int code) {
+        FieldType type = type(code);
+        if (type == FieldType.LONG && values() instanceof IntegerValues integers)
+            return integers.get(code - 1);
+        scratch.truncate(0);
+        appendText(code, scratch);
+        return type.decode(scratch.array(), 0, scratch.size());
+    }
+
+    FieldType type(int code) {
+        if (info.types().size() == 1) return info.types().getFirst().type();
+        values();
+        return FieldType.of(types[code - 1]);
+    }
+
+    void appendText(int code, ByteSink out) {
+        values().appendTo(code - 1, out);
+    }
+
+    /** Returns false only if no value equals the lower-case text, ignoring ASCII case. */
+    boolean mayHaveValue(byte[] text) {
+        if (text.length < info.bounds().lengthMin() || !info.bounds().mayContain(text))
+            return false;
+        if (info.bloomPages() > 0) {
+            long hash = EventHash.ofText(text, 0, text.length);
+            long page = info.bloomPageOffset(BloomPages.pageOf(hash, info.bloomPages()));
+            return BloomPages.mayContain(
+                    frames.readChecksummed(page, ChunkDirectory.BLOOM_PAGE_BYTES), hash);
+        }
+        for (int code = 1; code < codeCount(); code++) {
+            scratch.truncate(0);
+            appendText(code, scratch);
+            if (scratch.size() == text.length && AsciiSearch.matchesAt(scratch.array(), 0, text))
+                return true;
+        }
+        return false;
+    }
+
+    /** Returns the indexes (code - 1) of the values that contain the lower-case text. */
+    BitSet search(byte[] text) {
+        boolean onlyWholeValues = text.length == info.bounds().lengthMax();
+        boolean possible = onlyWholeValues ? mayHaveValue(text) : info.bounds().mayContain(text);
+        return possible ? values().search(text) : new BitSet();
+    }
+}

@@ -1,0 +1,131 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.event.FieldType;
+import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
+import io.lynse.streams.segment.codec.BloomPages;
+import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.BytesDictionary;
+import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.segment.codec.ValueBounds;
+import io.lynse.streams.segment.codec.ValueList;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Collects and encodes one column of a chunk. Its cost is proportional to its number of values. */
+final class ColumnEncoder {
+    /** Up to these sizes, reading the dictionary costs about as much as reading a Bloom page. */
+    private static final int UNFILTERED_VALUES_MAX = 32;
+
+    private static final int UNFILTERED_BYTES_MAX = 4096;
+    private static final int TYPE_COUNT = FieldType.values().length;
+
+    private final String name;
+    private final long nameHash;
+    private final int index;
+    private final BytesDictionary dictionary = new BytesDictionary();
+    private final int[] rowsOfType = new int[TYPE_COUNT];
+    private int[] rows = new int[2];
+    private int[] ids = new int[2];
+    private int count;
+
+    ColumnEncoder(String name, int index) {
+        this.name = name;
+        this.index = index;
+        nameHash = EventHash.ofName(name);
+    }
+
+    String name() {
+        return name;
+    }
+
+    long nameHash() {
+        return nameHash;
+    }
+
+    int index() {
+        return index;
+    }
+
+    /** Adds the value of a row after the previous one, and returns the hash of its text. */
+    long add(int row, FieldType type, byte[] bytes, int offset, int length) {
+        if (count > 0 && rows[count - 1] == row)
+            throw new IllegalArgumentException("an event has two fields named " + name);
+        if (count == rows.length) {
+            rows = Arrays.copyOf(rows, 4 * count);
+            ids = Arrays.copyOf(ids, 4 * count);
+        }
+        long hash = EventHash.ofText(bytes, offset, length);
+        rows[count] = row;
+        ids[count++] = dictionary.add(bytes, offset, length, type.code(), hash);
+        rowsOfType[type.code()]++;
+        return hash;
+    }
+
+    /** Appends the column. A column that is never searched by value needs no Bloom filter. */
+    ColumnInfo writeTo(ByteSink out, FrameWriter frames, int chunkRows, boolean searchedByValue) {
+        int offset = out.size();
+        List<FieldSummary> types = types();
+        int[] stored = isPlain() ? Arrays.copyOf(ids, count) : dictionary.ids();
+
+        var content = new ByteSink();
+        if (types.size() > 1)
+            PackedLongs.write(
+                    Arrays.stream(stored).map(dictionary::tag).toArray(), stored.length, content);
+        ValueList.write(dictionary, stored, content);
+        int valuesBytes = frames.write(content, out);
+
+        content.truncate(0);
+        if (count < chunkRows) PackedLongs.write(rows, count, content);
+        if (stored.length > 1 && stored.length < count) PackedLongs.write(ids, count, content);
+        int rowsBytes = content.size() == 0 ? 0 : frames.write(content, out);
+
+        boolean large =
+                dictionary.size() > UNFILTERED_VALUES_MAX
+                        || dictionary.end(dictionary.size() - 1) > UNFILTERED_BYTES_MAX;
+        int bloomPages = searchedByValue && large ? writeBloomFilter(out) : 0;
+        return new ColumnInfo(
+                name,
+                types,
+                stored.length,
+                ValueBounds.of(dictionary),
+                offset,
+                valuesBytes,
+                rowsBytes,
+                bloomPages);
+    }
+
+    /** A dictionary index costs as much as a small integer, so integers must repeat more often. */
+    private boolean isPlain() {
+        if (dictionary.size() <= UNFILTERED_VALUES_MAX) return false;
+        boolean integers = rowsOfType[FieldType.LONG.code()] == count;
+        return dictionary.size() > (integers ? count / 4 : count * 3 / 4);
+    }
+
+    private List<FieldSummary> types() {
+        var types = new ArrayList<FieldSummary>(1);
+        for (int code = 0; code < TYPE_COUNT; code++)
+            if (rowsOfType[code] > 0)
+                types.add(new FieldSummary(name, FieldType.of(code), rowsOfType[code]));
+        return types;
+    }
+
+    /** Returns the number of pages. */
+    private int writeBloomFilter(ByteSink out) {
+        var hashes = new long[dictionary.size()];
+        byte[] lower = Arrays.copyOf(dictionary.array(), dictionary.end(hashes.length - 1));
+        AsciiSearch.toLowerCase(lower);
+        for (int id = 0; id < hashes.length; id++)
+            hashes[id] = EventHash.ofText(lower, dictionary.start(id), dictionary.length(id));
+        byte[] pages = BloomPages.build(hashes);
+        for (int page = 0; page < pages.length; page += BloomPages.PAGE_BYTES) {
+            int start = out.size();
+            out.write(pages, page, BloomPages.PAGE_BYTES);
+            FrameWriter.appendChecksum(out, start);
+        }
+        return pages.length / BloomPages.PAGE_BYTES;
+    }
+}

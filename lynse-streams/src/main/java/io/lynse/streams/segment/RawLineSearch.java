@@ -1,0 +1,204 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.source.AsciiSearch;
+import io.lynse.streams.segment.codec.ByteSink;
+import io.lynse.streams.segment.codec.ValueBounds;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * Finds the rows of a chunk whose raw line contains a text, mostly without restoring the lines.
+ *
+ * <p>A match lies inside a literal of the template, inside the value of a hole, or across the edge
+ * of a hole. The first two cases take one search per distinct template and per distinct value. For
+ * the third case, a Shift-And automaton (Baeza-Yates and Gonnet) runs over the template, and treats
+ * each hole as any text within the {@link ValueBounds} of its column. Bit i of its state means that
+ * the first i + 1 characters of the text may end at the current position. Only if the automaton
+ * finds a possible match are the rows restored, and only the part that such a match can cover.
+ */
+final class RawLineSearch {
+    private static final int[] NO_COLUMNS = new int[0];
+
+    /**
+     * How to test the rows of one template. Its pieces are numbered in order: literal i is piece
+     * 2i, and hole i is piece 2i + 1.
+     *
+     * @param columns the holes' columns that have a matching value
+     * @param firstPiece the start of the pieces to restore, or -1 if no match can cross an edge
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record RowTest(boolean always, int[] columns, int firstPiece, int lastPiece) {
+        static final RowTest ALWAYS = new RowTest(true, NO_COLUMNS, -1, -1);
+
+        boolean never() {
+            return !always && columns.length == 0 && firstPiece < 0;
+        }
+    }
+
+    private final ChunkDecoder chunk;
+    private final byte[] text;
+    private final long matchBit;
+
+    /** For each byte, the positions of the text that it matches. */
+    private final long[] positionsOfByte = new long[256];
+
+    private final @Nullable BitSet[] matchingValues;
+    private final ByteSink line = new ByteSink();
+
+    private RawLineSearch(ChunkDecoder chunk, byte[] text) {
+        this.chunk = chunk;
+        this.text = text;
+        matchBit = 1L << (text.length - 1);
+        for (int i = 0; i < text.length; i++) positionsOfByte[text[i] & 0xFF] |= 1L << i;
+        for (int upper = 'A'; upper <= 'Z'; upper++)
+            positionsOfByte[upper] = positionsOfByte[upper | 0x20];
+        matchingValues = new BitSet[chunk.directory().fields().size()];
+    }
+
+    /** Returns the candidates that contain the text, which is in lower case and not empty. */
+    static BitSet matchingRows(ChunkDecoder chunk, byte[] text, BitSet candidates) {
+        if (text.length <= Long.SIZE)
+            return new RawLineSearch(chunk, text).matchingRows(candidates);
+        // The automaton has 64 states, so a longer text is first narrowed down by its prefix.
+        BitSet rows = matchingRows(chunk, Arrays.copyOf(text, Long.SIZE), candidates);
+        var line = new ByteSink();
+        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
+            line.truncate(0);
+            chunk.appendRaw(row, line);
+            if (AsciiSearch.indexOf(line.array(), 0, line.size(), text) < 0) rows.clear(row);
+        }
+        return rows;
+    }
+
+    private BitSet matchingRows(BitSet candidates) {
+        ColumnDecoder templates = chunk.templateColumn();
+        var matches = new BitSet();
+        @Nullable RowTest[] tests = new RowTest[templates.codeCount()];
+        int excludedTemplates = 0;
+        for (int row = candidates.nextSetBit(0); row >= 0; row = candidates.nextSetBit(row + 1)) {
+            int code = templates.code(row);
+            RowTest test = tests[code];
+            if (test == null) {
+                test = plan(chunk.template(code));
+                tests[code] = test;
+                if (test.never() && ++excludedTemplates == templates.info().valueCount()) break;
+            }
+            if (passes(test, row)) matches.set(row);
+        }
+        return matches;
+    }
+
+    private boolean passes(RowTest test, int row) {
+        if (test.always) return true;
+        for (int column : test.columns)
+            if (matchingValues(column).get(chunk.column(column).code(row) - 1)) return true;
+        if (test.firstPiece < 0) return false;
+        RowTemplate template = chunk.templateOfRow(row);
+        line.truncate(0);
+        for (int piece = test.firstPiece; piece <= test.lastPiece; piece++) {
+            if (piece % 2 == 0) template.appendLiteral(piece / 2, line);
+            else chunk.appendValue(template.holeColumns()[piece / 2], row, line);
+        }
+        return AsciiSearch.indexOf(line.array(), 0, line.size(), text) >= 0;
+    }
+
+    private BitSet matchingValues(int column) {
+        BitSet matches = matchingValues[column];
+        if (matches == null) {
+            matches = chunk.column(column).search(text);
+            matchingValues[column] = matches;
+        }
+        return matches;
+    }
+
+    private RowTest plan(RowTemplate template) {
+        int[] holes = template.holeColumns();
+        for (int i = 0; i <= holes.length; i++) {
+            if (AsciiSearch.indexOf(
+                            template.bytes(),
+                            template.literalStart(i),
+                            template.literalEnd(i),
+                            text)
+                    >= 0) return RowTest.ALWAYS;
+        }
+        int[] columns = NO_COLUMNS;
+        for (int column : holes) {
+            if (matchingValues(column).isEmpty()) continue;
+            columns = Arrays.copyOf(columns, columns.length + 1);
+            columns[columns.length - 1] = column;
+        }
+        int firstPiece = -1;
+        int lastPiece = -1;
+        int oldestStart = 0;
+        long state = 0;
+        for (int piece = 0; holes.length > 0 && piece <= 2 * holes.length; piece++) {
+            int index = piece / 2;
+            boolean literal = piece % 2 == 0;
+            long continued =
+                    literal
+                            ? continueInLiteral(state, template, index)
+                            : continueInHole(state, holes[index]);
+            if ((continued & matchBit) != 0) {
+                if (firstPiece < 0) firstPiece = oldestStart;
+                lastPiece = piece;
+            }
+            continued &= ~matchBit;
+            if (continued == 0) oldestStart = piece;
+            state =
+                    (continued
+                                    | (literal
+                                            ? startInLiteral(template, index)
+                                            : startInHole(holes[index])))
+                            & ~matchBit;
+        }
+        return new RowTest(false, columns, firstPiece, lastPiece);
+    }
+
+    /** Advances partial matches to the end of a literal. Sets the match bit if one completes. */
+    private long continueInLiteral(long before, RowTemplate template, int literal) {
+        long state = before;
+        long completed = 0;
+        for (int i = template.literalStart(literal);
+                i < template.literalEnd(literal) && state != 0;
+                i++) {
+            state = (state << 1) & positionsOfByte[template.bytes()[i] & 0xFF];
+            completed |= state & matchBit;
+        }
+        return state | completed;
+    }
+
+    /** Returns the partial matches that start in a literal and reach its end. */
+    private long startInLiteral(RowTemplate template, int literal) {
+        int end = template.literalEnd(literal);
+        long state = 0;
+        for (int i = Math.max(template.literalStart(literal), end - text.length); i < end; i++)
+            state = ((state << 1) | 1) & positionsOfByte[template.bytes()[i] & 0xFF];
+        return state;
+    }
+
+    private long continueInHole(long before, int column) {
+        if (before == 0) return 0;
+        ValueBounds bounds = chunk.column(column).info().bounds();
+        long positions = 0;
+        for (int i = 0; i < text.length; i++) if (bounds.mayHave(text[i])) positions |= 1L << i;
+        long after = 0;
+        long state = before;
+        for (int length = 1; length <= bounds.lengthMax() && state != 0; length++) {
+            state = (state << 1) & positions;
+            after |= length >= bounds.lengthMin() ? state : state & matchBit;
+        }
+        return after;
+    }
+
+    private long startInHole(int column) {
+        ValueBounds bounds = chunk.column(column).info().bounds();
+        long state = 0;
+        for (int i = 0;
+                i < Math.min(text.length, bounds.lengthMax()) && bounds.mayHave(text[i]);
+                i++) state |= 1L << i;
+        return state;
+    }
+}

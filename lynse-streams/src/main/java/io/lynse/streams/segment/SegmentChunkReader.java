@@ -1,0 +1,103 @@
+package io.lynse.streams.segment;
+
+import io.lynse.query.source.AsciiSearch;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.FieldColumn;
+import io.lynse.query.source.FieldSummary;
+import io.lynse.streams.segment.codec.ByteSink;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Presents a stored chunk to queries, and converts read failures to Unavailable. */
+final class SegmentChunkReader implements ChunkReader {
+    private final SegmentChunk chunk;
+    private final SegmentFile file;
+    private final ByteSink line = new ByteSink();
+    private @Nullable ChunkDecoder decoder;
+    private long @Nullable [] times;
+    private long @Nullable [] sequences;
+
+    SegmentChunkReader(SegmentChunk chunk) {
+        this.chunk = chunk;
+        file = chunk.file();
+    }
+
+    private ChunkDecoder decoder() {
+        if (decoder == null) decoder = new ChunkDecoder(chunk);
+        return decoder;
+    }
+
+    @Override
+    public long[] timesNanos() {
+        if (times == null) times = file.readForQuery(() -> decoder().times());
+        return times;
+    }
+
+    @Override
+    public long sequence(int row) {
+        boolean consecutive = chunk.lastSequence() - chunk.firstSequence() == chunk.size() - 1;
+        if (consecutive) return chunk.firstSequence() + row;
+        if (sequences == null) sequences = file.readForQuery(() -> decoder().sequences());
+        return sequences[row];
+    }
+
+    @Override
+    public String raw(int row) {
+        return file.readForQuery(
+                () -> {
+                    line.truncate(0);
+                    decoder().appendRaw(row, line);
+                    return new String(line.array(), 0, line.size(), StandardCharsets.UTF_8);
+                });
+    }
+
+    @Override
+    public @Nullable FieldColumn column(String field) {
+        ColumnDecoder column = file.readForQuery(this::decoder).column(field);
+        return column == null ? null : file.readForQuery(column::load);
+    }
+
+    @Override
+    public Map<String, Object> fields(int row) {
+        return file.readForQuery(
+                () -> {
+                    var fields = new LinkedHashMap<String, Object>();
+                    for (int index : decoder().templateOfRow(row).fieldColumns()) {
+                        ColumnDecoder column = decoder().column(index);
+                        fields.put(column.info().name(), column.decode(column.code(row)));
+                    }
+                    return fields;
+                });
+    }
+
+    @Override
+    public List<FieldSummary> fieldSummaries() {
+        return file.readForQuery(this::decoder).directory().fields().stream()
+                .flatMap(field -> field.types().stream())
+                .toList();
+    }
+
+    @Override
+    public boolean mayHaveValue(String field, String asciiText) {
+        byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
+        AsciiSearch.toLowerCase(text);
+        return file.readForQuery(
+                () -> {
+                    ColumnDecoder column = decoder().column(field);
+                    return column != null && column.mayHaveValue(text);
+                });
+    }
+
+    @Override
+    public void retainContaining(String asciiText, BitSet rows) {
+        if (rows.isEmpty()) return;
+        byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
+        rows.and(file.readForQuery(() -> RawLineSearch.matchingRows(decoder(), text, rows)));
+    }
+}

@@ -1,0 +1,90 @@
+package io.lynse.streams.segment.codec;
+
+import java.util.Arrays;
+
+/**
+ * Numbers distinct pairs of a byte string and a small tag, from 0, in the order of their first
+ * appearance. Not thread-safe.
+ */
+public final class BytesDictionary {
+    private final ByteSink text = new ByteSink();
+    private int[] offsets = new int[3];
+    private long[] hashes = new long[2];
+    private byte[] tags = new byte[2];
+
+    /** An open-addressing table of id + 1, at most half full. */
+    private int[] slots = new int[4];
+
+    private int size;
+
+    /** Returns the id of the entry, and adds the entry if it is absent. */
+    public int add(byte[] bytes, int offset, int length, int tag, long hash) {
+        int mask = slots.length - 1;
+        int slot = (int) hash & mask;
+        for (; slots[slot] != 0; slot = (slot + 1) & mask) {
+            int id = slots[slot] - 1;
+            if (hashes[id] == hash
+                    && tags[id] == tag
+                    && Arrays.equals(
+                            text.array(),
+                            offsets[id],
+                            offsets[id + 1],
+                            bytes,
+                            offset,
+                            offset + length)) return id;
+        }
+        text.write(bytes, offset, length);
+        hashes[size] = hash;
+        tags[size] = (byte) tag;
+        offsets[++size] = text.size();
+        slots[slot] = size;
+        if (size == hashes.length) grow();
+        return size - 1;
+    }
+
+    private void grow() {
+        int capacity = 4 * size;
+        offsets = Arrays.copyOf(offsets, capacity + 1);
+        hashes = Arrays.copyOf(hashes, capacity);
+        tags = Arrays.copyOf(tags, capacity);
+        slots = new int[2 * capacity];
+        int mask = slots.length - 1;
+        for (int id = 0; id < size; id++) {
+            int slot = (int) hashes[id] & mask;
+            while (slots[slot] != 0) slot = (slot + 1) & mask;
+            slots[slot] = id + 1;
+        }
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns the array that holds the entries, one after the other. */
+    public byte[] array() {
+        return text.array();
+    }
+
+    public int start(int id) {
+        return offsets[id];
+    }
+
+    public int end(int id) {
+        return offsets[id + 1];
+    }
+
+    public int length(int id) {
+        return end(id) - start(id);
+    }
+
+    public int tag(int id) {
+        return tags[id];
+    }
+
+    /** Returns the numbers from 0 to before {@link #size}. */
+    public int[] ids() {
+        var ids = new int[size];
+        for (int id = 0; id < size; id++) ids[id] = id;
+        return ids;
+    }
+}

@@ -1,0 +1,121 @@
+package io.lynse.streams.segment.codec;
+
+import io.lynse.query.source.AsciiSearch;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * Values that differ mostly in their decimal digits, such as timestamps or {@code /orders/1234}.
+ *
+ * <p>The digits of a value, taken from its end in runs of 18, form numbers. The layout is the
+ * {@link ValueShapes}, and then for each shape and each of its runs, {@code packed(the number of
+ * each value with this shape)}. Numbers of one list are similar, so ascending timestamps take a few
+ * bits each.
+ */
+final class DecimalValues implements ValueList {
+    static final int ENCODING = 2;
+    private static final int RUN_DIGITS = 18;
+
+    private final ValueShapes shapes;
+
+    /** The position of each value among the values with its shape. */
+    private final int[] ranks;
+
+    /** Indexed by shape, run and rank. */
+    private final long[][][] numbers;
+
+    DecimalValues(ByteCursor in, int size) {
+        shapes = new ValueShapes(in, size);
+        ranks = new int[size];
+        var counts = new int[shapes.shapeCount()];
+        for (int i = 0; i < size; i++) ranks[i] = counts[shapes.shapeOf(i)]++;
+        numbers = new long[counts.length][][];
+        for (int shape = 0; shape < counts.length; shape++) {
+            numbers[shape] = new long[runCount(shapes.digitPositions(shape))][];
+            for (int run = 0; run < numbers[shape].length; run++)
+                numbers[shape][run] = PackedLongs.readLongs(in, counts[shape]);
+        }
+    }
+
+    private static int runCount(int[] digitPositions) {
+        return Math.ceilDiv(digitPositions.length, RUN_DIGITS);
+    }
+
+    static boolean tryWrite(BytesDictionary values, int[] ids, ByteSink out) {
+        ValueShapes.Draft draft = ValueShapes.draft(values, ids, ValueShapes.DECIMAL);
+        if (draft == null) return false;
+        var counts = new int[draft.shapes().size()];
+        var ranks = new int[ids.length];
+        for (int i = 0; i < ids.length; i++) ranks[i] = counts[draft.shapeOfValue()[i]]++;
+        var numbers = new long[counts.length][][];
+        Arrays.setAll(
+                numbers, shape -> new long[runCount(draft.digitPositions()[shape])][counts[shape]]);
+        for (int i = 0; i < ids.length; i++) {
+            int shape = draft.shapeOfValue()[i];
+            for (int run = 0; run < numbers[shape].length; run++)
+                numbers[shape][run][ranks[i]] =
+                        parseRun(
+                                values.array(),
+                                values.start(ids[i]),
+                                draft.digitPositions()[shape],
+                                run);
+        }
+        out.writeByte(ENCODING);
+        draft.writeTo(out);
+        for (long[][] runs : numbers)
+            for (long[] run : runs) PackedLongs.write(run, 0, run.length, out);
+        return true;
+    }
+
+    private static long parseRun(byte[] bytes, int start, int[] positions, int run) {
+        int end = positions.length - run * RUN_DIGITS;
+        long number = 0;
+        for (int digit = Math.max(0, end - RUN_DIGITS); digit < end; digit++)
+            number = number * 10 + (bytes[start + positions[digit]] - '0');
+        return number;
+    }
+
+    @Override
+    public int size() {
+        return ranks.length;
+    }
+
+    @Override
+    public void appendTo(int index, ByteSink out) {
+        int shape = shapes.shapeOf(index);
+        int start = out.size();
+        shapes.appendShape(shape, out);
+        byte[] bytes = out.array();
+        int[] positions = shapes.digitPositions(shape);
+        for (int run = 0; run < numbers[shape].length; run++) {
+            int digit = positions.length - run * RUN_DIGITS;
+            // The shape already has the leading zeros.
+            for (long rest = numbers[shape][run][ranks[index]]; rest != 0; rest /= 10)
+                bytes[start + positions[--digit]] = (byte) ('0' + rest % 10);
+        }
+    }
+
+    /** Restores only the values whose shape contains the shape of the text. */
+    @Override
+    public BitSet search(byte[] text) {
+        byte[] shapeOfText = text.clone();
+        ValueShapes.replaceDigits(shapeOfText, text.length, ValueShapes.DECIMAL);
+        boolean hasDigits = false;
+        for (byte character : shapeOfText) hasDigits |= character == '0';
+        BitSet candidates = shapes.searchShapes(shapeOfText);
+        var matches = new BitSet();
+        if (candidates.isEmpty()) return matches;
+        var value = new ByteSink();
+        for (int index = 0; index < size(); index++) {
+            if (!candidates.get(shapes.shapeOf(index))) continue;
+            if (hasDigits) {
+                value.truncate(0);
+                appendTo(index, value);
+                if (AsciiSearch.indexOf(value.array(), 0, value.size(), text) < 0) continue;
+            }
+            matches.set(index);
+        }
+        return matches;
+    }
+}

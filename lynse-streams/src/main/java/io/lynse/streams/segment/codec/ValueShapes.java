@@ -1,0 +1,115 @@
+package io.lynse.streams.segment.codec;
+
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * The shapes of a list of values. A shape is a value with every digit replaced by {@code 0}, so
+ * timestamps, identifiers and paths have few shapes even if all values differ. The layout is {@code
+ * shapeCount text(shapes) packed(shape of each value)}.
+ */
+final class ValueShapes {
+    static final int DECIMAL = 10;
+    static final int HEX = 16;
+    static final String DIGITS = "0123456789abcdef";
+
+    private static final int VALUES_MIN = 8;
+    private static final int VALUES_PER_SHAPE_MIN = 8;
+    private static final Hasher64 HASHER = Hashing.xxh3_64();
+    private static final byte[] DECIMAL_SHAPE = shapeTable(DECIMAL);
+    private static final byte[] HEX_SHAPE = shapeTable(HEX);
+
+    /**
+     * The shapes of values that are being written.
+     *
+     * @param digitPositions for each shape, the offsets of its digits
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Draft(BytesDictionary shapes, int[] shapeOfValue, int[][] digitPositions) {
+        void writeTo(ByteSink out) {
+            out.writeVarint(shapes.size());
+            TextValues.write(shapes, shapes.ids(), out);
+            PackedLongs.write(shapeOfValue, shapeOfValue.length, out);
+        }
+    }
+
+    private final TextValues shapes;
+    private final int[] shapeOfValue;
+    private final int[][] digitPositions;
+
+    ValueShapes(ByteCursor in, int size) {
+        shapes = new TextValues(in, in.readVarint());
+        shapeOfValue = PackedLongs.readInts(in, size);
+        digitPositions = new int[shapes.size()][];
+        var shape = new ByteSink();
+        for (int id = 0; id < shapes.size(); id++) {
+            shape.truncate(0);
+            shapes.appendTo(id, shape);
+            digitPositions[id] = findDigits(shape.array(), 0, shape.size());
+        }
+    }
+
+    private static byte[] shapeTable(int radix) {
+        var table = new byte[256];
+        for (int i = 0; i < table.length; i++) table[i] = (byte) i;
+        for (int digit = 0; digit < radix; digit++) table[DIGITS.charAt(digit)] = '0';
+        return table;
+    }
+
+    /** Returns the shapes, or null if there are too many for the encoding to save space. */
+    static @Nullable Draft draft(BytesDictionary values, int[] ids, int radix) {
+        if (ids.length < VALUES_MIN) return null;
+        var shapes = new BytesDictionary();
+        var shapeOfValue = new int[ids.length];
+        var shape = new ByteSink();
+        for (int i = 0; i < ids.length; i++) {
+            shape.truncate(0);
+            shape.write(values.array(), values.start(ids[i]), values.length(ids[i]));
+            replaceDigits(shape.array(), shape.size(), radix);
+            long hash = HASHER.hashBytesToLong(shape.array(), 0, shape.size());
+            shapeOfValue[i] = shapes.add(shape.array(), 0, shape.size(), 0, hash);
+            if (shapes.size() > ids.length / VALUES_PER_SHAPE_MIN) return null;
+        }
+        var positions = new int[shapes.size()][];
+        Arrays.setAll(
+                positions, id -> findDigits(shapes.array(), shapes.start(id), shapes.end(id)));
+        return new Draft(shapes, shapeOfValue, positions);
+    }
+
+    static void replaceDigits(byte[] bytes, int length, int radix) {
+        byte[] table = radix == HEX ? HEX_SHAPE : DECIMAL_SHAPE;
+        for (int i = 0; i < length; i++) bytes[i] = table[bytes[i] & 0xFF];
+    }
+
+    private static int[] findDigits(byte[] shape, int from, int to) {
+        var positions = new int[to - from];
+        int count = 0;
+        for (int i = from; i < to; i++) if (shape[i] == '0') positions[count++] = i - from;
+        return Arrays.copyOf(positions, count);
+    }
+
+    int shapeCount() {
+        return shapes.size();
+    }
+
+    int shapeOf(int index) {
+        return shapeOfValue[index];
+    }
+
+    int[] digitPositions(int shape) {
+        return digitPositions[shape];
+    }
+
+    void appendShape(int shape, ByteSink out) {
+        shapes.appendTo(shape, out);
+    }
+
+    BitSet searchShapes(byte[] text) {
+        return shapes.search(text);
+    }
+}
