@@ -6,6 +6,7 @@ import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.logs.LogRoutes;
 import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.route.RouteContext;
@@ -41,7 +42,7 @@ import java.util.Map;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
-@Import({Routes.class, IngestRoutes.class, ServiceController.class})
+@Import({Routes.class, IngestRoutes.class, LogRoutes.class, ServiceController.class})
 public class HttpApi {
 
     /** The lowest order for a service's own filters, which run after the filters of the API. */

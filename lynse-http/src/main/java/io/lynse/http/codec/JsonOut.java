@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -197,6 +198,7 @@ public final class JsonOut extends ResponseBuffer {
             case BigInteger number -> raw(number.toString());
             case Float number -> number((float) number);
             case Double number -> number((double) number);
+            case Instant time -> string(time.toString());
             case Ids ids -> ids(ids);
             case RowId id -> {
                 id(id);

@@ -18,11 +18,15 @@ public final class LogEnvelope {
      * @param data values of the types that {@link JsonOut#value} accepts
      */
     public static void send(HttpServletResponse response, Map<String, ?> data) throws IOException {
+        send(response, data, Map.of());
+    }
+
+    /** Sends a response with a {@code meta} member, unless {@code meta} is empty. */
+    static void send(HttpServletResponse response, Map<String, ?> data, Map<String, ?> meta)
+            throws IOException {
         response.setContentType("application/json");
-        new JsonOut(256, response.getOutputStream())
-                .raw("{\"data\":")
-                .object(data)
-                .raw("}")
-                .finish(response);
+        JsonOut out = new JsonOut(1024, response.getOutputStream()).raw("{\"data\":").object(data);
+        if (!meta.isEmpty()) out.raw(",\"meta\":").object(meta);
+        out.raw("}").finish(response);
     }
 }

@@ -20,6 +20,7 @@ import java.util.stream.DoubleStream;
  */
 public final class HttpMeters {
 
+    private static final String TAIL_PATH = "/api/v1/tail";
     private static final List<String> CLASSES = List.of("2xx", "3xx", "4xx", "5xx", "other");
     private static final List<String> KINDS =
             List.of("client_4xx", "server_5xx", "unauthorized", "handler_failure");
@@ -84,7 +85,8 @@ public final class HttpMeters {
 
     void record(String path, int status, boolean failed, long nanos) {
         requests.increment();
-        duration.record(nanos, TimeUnit.NANOSECONDS);
+        // A tail lasts as long as its client stays, which is not latency.
+        if (!path.equals(TAIL_PATH)) duration.record(nanos, TimeUnit.NANOSECONDS);
         Timer route = routeTimers.get(path);
         if (route != null) route.record(nanos, TimeUnit.NANOSECONDS);
         count(byClass, status < 200 || status > 599 ? "other" : status / 100 + "xx");

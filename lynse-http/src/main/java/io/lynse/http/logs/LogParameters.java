@@ -1,0 +1,128 @@
+package io.lynse.http.logs;
+
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.limit.BodyFilter;
+import io.lynse.query.api.LogQuery;
+
+import jakarta.servlet.http.HttpServletRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.function.Function;
+
+/**
+ * The parameters of one request: the members of a POST body, or else the query string. Null and an
+ * empty string count as absent. The getters reject an invalid value with VALIDATION_ERROR.
+ */
+final class LogParameters {
+
+    private static final int QUOTED_CODE_POINTS_MAX = 100;
+
+    private final Function<String, @Nullable Object> values;
+    private final Instant now;
+
+    /**
+     * Creates parameters.
+     *
+     * @param now the origin of relative times, which is the same for both bounds
+     */
+    LogParameters(Function<String, @Nullable Object> values, Instant now) {
+        this.values = values;
+        this.now = now;
+    }
+
+    /** Reads the parameters. A body is parsed as JSON regardless of its content type. */
+    static LogParameters of(HttpServletRequest request) throws IOException {
+        if (!request.getMethod().equals("POST")) {
+            return new LogParameters(
+                    new QueryParameters(request.getQueryString())::textOrNull, Instant.now());
+        }
+        JsonObject body =
+                JsonObject.read(
+                        request.getInputStream(),
+                        request.getContentLengthLong(),
+                        BodyFilter.memory(request));
+        return new LogParameters(body::raw, Instant.now());
+    }
+
+    /** Returns the query with its time range. */
+    LogQuery query() {
+        return new LogQuery(
+                requiredQueryText(),
+                bound("from", "earliest", Long.MIN_VALUE),
+                bound("to", "latest", Long.MAX_VALUE),
+                flag("allow_partial"));
+    }
+
+    /** Returns the text of the query, or an empty string if there is none. */
+    String queryText() {
+        return text("q", text("query", ""));
+    }
+
+    String requiredQueryText() {
+        String text = queryText();
+        if (text.isBlank()) throw LogErrors.validation("q is required: it holds the query text");
+        return text;
+    }
+
+    private long bound(String name, String alias, long open) {
+        String given = has(name) ? name : alias;
+        return has(given) ? timeNanos(given, "") : open;
+    }
+
+    long timeNanos(String name, String defaultText) {
+        return TimeBound.parse(name, text(name, defaultText), now);
+    }
+
+    boolean has(String name) {
+        return value(name) != null;
+    }
+
+    String text(String name, String defaultValue) {
+        return switch (value(name)) {
+            case null -> defaultValue;
+            case String text -> text;
+            default -> throw LogErrors.validation(name + " must be a string");
+        };
+    }
+
+    /** Returns an integer of at least {@code min}. A value above {@code cap} becomes the cap. */
+    long integer(String name, long defaultValue, long min, long cap) {
+        Object value = value(name);
+        if (value == null) return defaultValue;
+        String text = value.toString();
+        if (text.matches("[0-9]{1,100}")) {
+            long number = new BigInteger(text).min(BigInteger.valueOf(cap)).longValue();
+            if (number >= min) return number;
+        }
+        throw LogErrors.validation(
+                name + " must be an integer of at least " + min + ": " + abridged(text));
+    }
+
+    private boolean flag(String name) {
+        Object value = value(name);
+        if (value == null) return false;
+        return switch (value.toString()) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw LogErrors.validation(name + " must be true or false");
+        };
+    }
+
+    private @Nullable Object value(String name) {
+        Object value = values.apply(name);
+        return "".equals(value) ? null : value;
+    }
+
+    /** Shortens a value for an error message. */
+    static String abridged(String text) {
+        return text.codePointCount(0, text.length()) <= QUOTED_CODE_POINTS_MAX
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, QUOTED_CODE_POINTS_MAX)) + "...";
+    }
+}

@@ -1,0 +1,42 @@
+package io.lynse.http.logs;
+
+import io.lynse.http.error.HttpErrors;
+import io.lynse.http.error.LogErrors;
+
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import java.io.IOException;
+import java.util.Set;
+
+/** Serves one route. Like the fast-path servlets, it bypasses Spring's dispatcher. */
+final class LogServlet extends HttpServlet {
+
+    /** Sends the response. An exception is converted to an error response. */
+    interface RouteAction {
+        void serve(HttpServletRequest request, HttpServletResponse response) throws IOException;
+    }
+
+    private final transient RouteAction action;
+    private final transient Set<String> methods;
+
+    LogServlet(RouteAction action, String... methods) {
+        this.action = action;
+        this.methods = Set.of(methods);
+    }
+
+    @Override
+    protected void service(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        if (!methods.contains(request.getMethod())) {
+            LogErrors.notFound(request, response);
+            return;
+        }
+        try {
+            action.serve(request, response);
+        } catch (IOException | RuntimeException failure) {
+            HttpErrors.write(request, response, failure);
+        }
+    }
+}

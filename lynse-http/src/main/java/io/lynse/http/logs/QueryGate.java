@@ -1,0 +1,137 @@
+package io.lynse.http.logs;
+
+import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryOutcome;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+
+/** Limits the number and the duration of the queries of one process, and records their metrics. */
+final class QueryGate {
+
+    private static final Duration TIMEOUT_MAX = Duration.ofMinutes(5);
+    private static final Duration[] BUCKETS =
+            LongStream.of(5, 25, 100, 250, 1_000, 2_500, 10_000, 30_000, 120_000)
+                    .mapToObj(Duration::ofMillis)
+                    .toArray(Duration[]::new);
+
+    /** The values of the {@code outcome} label. */
+    private enum Ending {
+        OK,
+        PARTIAL,
+        INVALID,
+        MEMORY_EXCEEDED,
+        REJECTED,
+        UNAVAILABLE,
+        TIMEOUT,
+        DISCONNECTED,
+        ERROR
+    }
+
+    private final int concurrentMax;
+    private final Duration timeout;
+    private final Semaphore permits;
+    private final Map<Ending, Counter> endings = new EnumMap<>(Ending.class);
+    private final Timer duration;
+    private final Counter scanned;
+
+    QueryGate(int concurrentMax, Duration requestTimeout, MeterRegistry registry) {
+        this.concurrentMax = concurrentMax;
+        timeout = requestTimeout.compareTo(TIMEOUT_MAX) < 0 ? requestTimeout : TIMEOUT_MAX;
+        permits = new Semaphore(concurrentMax);
+        for (Ending ending : Ending.values()) {
+            endings.put(
+                    ending,
+                    Counter.builder("lynse.query.requests")
+                            .tag("outcome", ending.name().toLowerCase(Locale.ROOT))
+                            .description("log queries that this node coordinated")
+                            .register(registry));
+        }
+        duration =
+                Timer.builder("lynse.query.duration")
+                        .serviceLevelObjectives(BUCKETS)
+                        .description("duration of admitted log queries")
+                        .register(registry);
+        scanned =
+                Counter.builder("lynse.query.scanned.events")
+                        .description("events in the streams and time ranges of log queries")
+                        .register(registry);
+        Gauge.builder("lynse.query.active", this::active)
+                .description("running log queries")
+                .register(registry);
+        Gauge.builder("lynse.query.active.max", () -> concurrentMax)
+                .description("log queries that may run at once; further queries get a 429")
+                .register(registry);
+    }
+
+    int active() {
+        return concurrentMax - permits.availablePermits();
+    }
+
+    /** Returns the deadline of a query that starts now. */
+    Deadline deadline() {
+        return Deadline.after(timeout);
+    }
+
+    /** Runs a query, or throws TOO_MANY_REQUESTS without waiting. */
+    <T> T run(Function<Deadline, T> query) {
+        if (!permits.tryAcquire()) {
+            count(Ending.REJECTED);
+            throw new QueryException(
+                    QueryException.Code.TOO_MANY_REQUESTS,
+                    "this node is already running its maximum of " + concurrentMax + " queries",
+                    "Retry later, or raise query.max_concurrent (--max-concurrent-queries).");
+        }
+        long start = System.nanoTime();
+        try {
+            T result = query.apply(deadline());
+            boolean partial = false;
+            if (result instanceof QueryOutcome outcome) {
+                scanned.increment((double) outcome.scanned());
+                partial = !outcome.failedShards().isEmpty();
+            }
+            count(partial ? Ending.PARTIAL : Ending.OK);
+            return result;
+        } catch (RuntimeException failure) {
+            count(ending(failure));
+            throw failure;
+        } finally {
+            permits.release();
+            duration.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void count(Ending ending) {
+        Objects.requireNonNull(endings.get(ending)).increment();
+    }
+
+    private static Ending ending(RuntimeException failure) {
+        return switch (failure) {
+            case QueryException failed ->
+                    switch (failed.code()) {
+                        case INVALID_QUERY, QUERY_TOO_LARGE, UNSUPPORTED_COMMAND -> Ending.INVALID;
+                        case QUERY_MEMORY_EXCEEDED -> Ending.MEMORY_EXCEEDED;
+                        case TOO_MANY_REQUESTS -> Ending.REJECTED;
+                        case SHARDS_UNAVAILABLE -> Ending.UNAVAILABLE;
+                        case QUERY_TIMEOUT -> Ending.TIMEOUT;
+                    };
+            case HttpRejection _ -> Ending.INVALID;
+            case IncompleteRequestException _ -> Ending.DISCONNECTED;
+            default -> Ending.ERROR;
+        };
+    }
+}

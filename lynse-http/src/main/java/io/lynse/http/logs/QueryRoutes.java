@@ -1,0 +1,172 @@
+package io.lynse.http.logs;
+
+import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.limit.BodyFilter;
+import io.lynse.query.api.LogQueries;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.api.RowSink;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Serves {@code /query}, {@code /query/stream} and {@code /query/explain}. */
+final class QueryRoutes {
+
+    private static final int LIMIT_DEFAULT = 1_000;
+    private static final int LIMIT_MAX = 50_000;
+
+    /** No result has this many rows. The cap keeps the sum of offset and limit within a long. */
+    private static final long OFFSET_MAX = Long.MAX_VALUE / 2;
+
+    private final LogQueries queries;
+    private final QueryGate gate;
+
+    QueryRoutes(LogQueries queries, QueryGate gate) {
+        this.queries = queries;
+        this.gate = gate;
+    }
+
+    /** Collects all rows before it responds, so that every failure has its own status. */
+    void query(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long start = System.nanoTime();
+        LogParameters parameters = LogParameters.of(request);
+        LogQuery query = parameters.query();
+        long limit = parameters.integer("limit", LIMIT_DEFAULT, 0, LIMIT_MAX);
+        long offset = parameters.integer("offset", 0, 0, OFFSET_MAX);
+        var buffer =
+                new RowBuffer(
+                        BodyFilter.memory(request),
+                        "Lower the limit, select fewer fields, or use /api/v1/query/stream.");
+        QueryOutcome outcome =
+                gate.run(deadline -> queries.run(query, offset, limit, buffer, deadline));
+        Map<String, Object> meta = meta(outcome, start);
+        meta.put(
+                "query_id",
+                "qry_" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()));
+        LogEnvelope.send(response, data(outcome, buffer.rows(), offset), meta);
+    }
+
+    private static Map<String, Object> data(
+            QueryOutcome outcome, List<Map<String, Object>> rows, long offset) {
+        var data = new LinkedHashMap<String, Object>();
+        data.put("type", outcome.type().name().toLowerCase(Locale.ROOT));
+        if (outcome.type() == QueryOutcome.Type.EVENTS) {
+            data.put("events", rows);
+            data.put("total", outcome.total());
+        } else {
+            data.put("columns", outcome.columns());
+            data.put("rows", (JsonOut.Part) out -> writeTable(out, outcome.columns(), rows));
+            data.put("total_rows", outcome.total());
+        }
+        data.put("has_more", offset + rows.size() < outcome.total());
+        return data;
+    }
+
+    private static void writeTable(
+            JsonOut out, List<String> columns, List<Map<String, Object>> rows) {
+        out.raw("[");
+        for (int row = 0; row < rows.size(); row++) {
+            out.raw(row == 0 ? "[" : ",[");
+            for (int column = 0; column < columns.size(); column++) {
+                if (column > 0) out.raw(",");
+                out.value(rows.get(row).get(columns.get(column)));
+            }
+            out.raw("]");
+        }
+        out.raw("]");
+    }
+
+    private static Map<String, Object> meta(QueryOutcome outcome, long startNanos) {
+        var meta = new LinkedHashMap<String, Object>();
+        meta.put("took_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        meta.put("scanned", outcome.scanned());
+        if (outcome.approximate()) meta.put("approximate", true);
+        if (!outcome.failedShards().isEmpty()) {
+            meta.put("partial", true);
+            meta.put("shards_total", outcome.shardCount());
+            meta.put("shards_failed", outcome.failedShards().size());
+        }
+        return meta;
+    }
+
+    /**
+     * Sends each row as a line. A failure before the first row is an ordinary error response, and a
+     * later one is the last line.
+     */
+    void stream(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long start = System.nanoTime();
+        LogParameters parameters = LogParameters.of(request);
+        for (String name : List.of("limit", "offset", "wait")) {
+            if (parameters.has(name)) {
+                throw LogErrors.validation(
+                        name
+                                + " is not allowed: /query/stream returns all rows. To get fewer,"
+                                + " end the query with head.");
+            }
+        }
+        LogQuery query = parameters.query();
+        response.setContentType("application/x-ndjson");
+        var lines = new RowLines(new JsonOut(4096, response.getOutputStream()));
+        try {
+            QueryOutcome outcome =
+                    gate.run(deadline -> queries.run(query, 0, Long.MAX_VALUE, lines, deadline));
+            Map<String, Object> meta = meta(outcome, start);
+            meta.put("total", outcome.total());
+            lines.out.object(Map.of("__meta", meta));
+        } catch (IncompleteRequestException disconnected) {
+            return;
+        } catch (RuntimeException failure) {
+            if (!lines.started) throw failure;
+            LogErrors.describe(request, response, failure)
+                    .writeTo(lines.out.raw("{\"__error\":"))
+                    .raw("}");
+        }
+        lines.out.raw("\n").finish(response);
+    }
+
+    private static final class RowLines implements RowSink {
+        final JsonOut out;
+        boolean started;
+
+        RowLines(JsonOut out) {
+            this.out = out;
+        }
+
+        @Override
+        public void accept(Map<String, Object> row) {
+            started = true;
+            out.object(row).raw("\n");
+        }
+    }
+
+    void explain(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String text = LogParameters.of(request).requiredQueryText();
+        List<Map<String, String>> errors = List.of();
+        try {
+            queries.validate(text);
+        } catch (QueryException invalid) {
+            var error = new LinkedHashMap<String, String>();
+            error.put("message", String.valueOf(invalid.getMessage()));
+            String suggestion = invalid.suggestion();
+            if (suggestion != null) error.put("suggestion", suggestion);
+            errors = List.of(error);
+        }
+        var data = new LinkedHashMap<String, Object>();
+        data.put("is_valid", errors.isEmpty());
+        data.put("errors", errors);
+        LogEnvelope.send(response, data);
+    }
+}

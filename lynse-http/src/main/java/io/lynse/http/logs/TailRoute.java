@@ -1,0 +1,126 @@
+package io.lynse.http.logs;
+
+import io.lynse.http.codec.IncompleteRequestException;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.tomcat.ClientSocket;
+import io.lynse.query.api.LogQueries;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.TailSession;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Serves {@code /tail}. It limits the number of sessions, and ends them when the server stops. */
+final class TailRoute implements ApplicationListener<ContextClosedEvent> {
+
+    static final int SESSIONS_MAX = 100;
+
+    private static final int COUNT_DEFAULT = 100;
+    private static final int COUNT_MAX = 10_000;
+
+    /** How long a session may take to send its last message when the server stops. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+    private final LogQueries queries;
+    private final QueryGate gate;
+    private final Semaphore permits = new Semaphore(SESSIONS_MAX);
+    private final Set<ClientSocket> clients = ConcurrentHashMap.newKeySet();
+    private final Counter sent;
+    private final Counter rejected;
+    private final Counter failed;
+    private volatile boolean stopping;
+
+    TailRoute(LogQueries queries, QueryGate gate, MeterRegistry registry) {
+        this.queries = queries;
+        this.gate = gate;
+        Gauge.builder("lynse.tail.sessions", () -> SESSIONS_MAX - permits.availablePermits())
+                .description("open live tail sessions")
+                .register(registry);
+        sent = counter(registry, "lynse.tail.events", "rows sent to live tail sessions");
+        rejected = counter(registry, "lynse.tail.rejected", "sessions rejected at the limit");
+        failed = counter(registry, "lynse.tail.failed", "sessions that ended with an error");
+    }
+
+    private static Counter counter(MeterRegistry registry, String name, String description) {
+        return Counter.builder(name).description(description).register(registry);
+    }
+
+    void tail(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        LogParameters parameters = LogParameters.of(request);
+        String text = parameters.queryText();
+        int count = (int) parameters.integer("count", COUNT_DEFAULT, 0, COUNT_MAX);
+        long fromNanos = parameters.timeNanos("from", "-1h");
+        ClientSocket client = ClientSocket.of(request);
+        acquire();
+        clients.add(client);
+        try (TailSession session = queries.tail(text.isBlank() ? "" : text, count, fromNanos)) {
+            stream(session, client, request, response);
+        } catch (IncompleteRequestException disconnected) {
+            // This is how a session usually ends.
+        } finally {
+            clients.remove(client);
+            permits.release();
+        }
+    }
+
+    private void acquire() {
+        if (stopping) throw new HttpRejection(503, "SHUTTING_DOWN", "this node is shutting down");
+        if (permits.tryAcquire()) return;
+        rejected.increment();
+        throw new QueryException(
+                QueryException.Code.TOO_MANY_REQUESTS,
+                "this node already has its maximum of " + SESSIONS_MAX + " tail sessions",
+                "Close a session, or connect to another node.");
+    }
+
+    private void stream(
+            TailSession session,
+            ClientSocket client,
+            HttpServletRequest request,
+            HttpServletResponse response)
+            throws IOException {
+        response.setContentType("text/event-stream");
+        response.setHeader("Cache-Control", "no-cache");
+        response.setHeader("X-Accel-Buffering", "no");
+        var stream =
+                new TailStream(
+                        session, response.getOutputStream(), System::nanoTime, sent::increment);
+        try {
+            stream.catchUp(gate.deadline());
+            stream.follow(client::hasEnded, () -> stopping);
+        } catch (IncompleteRequestException disconnected) {
+            throw disconnected;
+        } catch (RuntimeException failure) {
+            failed.increment();
+            if (!response.isCommitted()) throw failure;
+            stream.fail(LogErrors.describe(request, response, failure).message());
+        }
+    }
+
+    /**
+     * Spring publishes this event before the web server waits for running requests. A session whose
+     * client does not read is blocked in a write, and must be aborted.
+     */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        stopping = true;
+        if (clients.isEmpty()) return;
+        CompletableFuture.delayedExecutor(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> clients.forEach(ClientSocket::abort));
+    }
+}
