@@ -1,0 +1,251 @@
+package io.lynse.streams;
+
+import io.lynse.model.CollectionId;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.storage.dataset.CommitPin;
+import io.lynse.storage.dataset.DatasetFiles;
+import io.lynse.storage.disk.DiskFull;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StreamSnapshot;
+import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.commit.StreamCommit;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.flush.StreamFlusher;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+
+/**
+ * The commits of the log streams, as checkpoints and recovery use them. Storage calls the methods
+ * that change a commit under its checkpoint lock.
+ *
+ * <p>A failure here never fails the checkpoint, so vector collections still commit. The flushed LSN
+ * then does not advance, and the log keeps the entries.
+ */
+final class StreamCommits implements DatasetFiles {
+    private static final Logger log = LoggerFactory.getLogger(StreamCommits.class);
+
+    /** The blocks that one entry expired, by their first sequence numbers. */
+    private record Expiry(Lsn lsn, Set<Long> blocks) {}
+
+    /**
+     * @param revision the {@link StreamTable#revision} that the commit contains
+     */
+    private record Revision(StreamCommit commit, long revision) {}
+
+    private final StreamDirectory directory;
+    private final StreamTable table;
+    private final StreamFlusher flusher;
+    private final StreamAvailability availability;
+    private final Consumer<Throwable> onFailure;
+    private final Lsn appliedAtOpen;
+    private final Queue<Expiry> expiries = new ConcurrentLinkedQueue<>();
+
+    private volatile @Nullable Revision last;
+    private @Nullable Revision prepared;
+    private volatile boolean rewriteManifest;
+    private volatile boolean postponed;
+    private Lsn flushed;
+
+    /**
+     * @param found the commit on disk, or null if there is none
+     * @param flushed the flushed LSN in the catalog file
+     * @param onFailure makes the streams unavailable
+     */
+    StreamCommits(
+            StreamDirectory directory,
+            StreamTable table,
+            StreamFlusher flusher,
+            StreamAvailability availability,
+            Consumer<Throwable> onFailure,
+            @Nullable StreamCommit found,
+            Lsn flushed) {
+        this.directory = directory;
+        this.table = table;
+        this.flusher = flusher;
+        this.availability = availability;
+        this.onFailure = onFailure;
+        this.flushed = flushed;
+        last = found == null ? null : new Revision(found, table.revision());
+        appliedAtOpen = max(flushed, table.changedLsn());
+    }
+
+    /** Returns the generation of the last commit, or 0 if there is none. */
+    long generation() {
+        Revision current = last;
+        return current == null ? 0 : current.commit.manifest().generation();
+    }
+
+    /** Returns whether the last checkpoint left changes uncommitted because the disk was full. */
+    boolean isPostponed() {
+        return postponed;
+    }
+
+    @Override
+    public void prepareCommits(Lsn applied) {
+        if (prepared != null) prepared.commit.close(); // the previous checkpoint failed
+        prepared = null;
+        Revision current = last;
+        if (availability.unavailableReason() != null) {
+            postponed = true;
+        } else if (rewriteManifest
+                || table.revision() != (current == null ? 0 : current.revision)) {
+            postponed = !flusher.flushAll(this::prepare);
+        } else {
+            postponed = false;
+        }
+    }
+
+    private void prepare(StreamSnapshot snapshot, List<StreamManifest.ListedStream> streams)
+            throws IOException {
+        var manifest =
+                new StreamManifest(
+                        generation() + 1, snapshot.changedLsn(), snapshot.lastSequence(), streams);
+        prepared = new Revision(StreamCommit.prepare(directory, manifest), snapshot.revision());
+    }
+
+    @Override
+    public void finishCommits() {
+        Revision next = prepared;
+        if (next == null) return;
+        prepared = null;
+        try {
+            next.commit.finish();
+        } catch (IOException | RuntimeException failure) {
+            // A restart may find either manifest, so the files of both are kept.
+            if (DiskFull.isCauseOf(failure)) {
+                postponed = true;
+                log.atWarn()
+                        .setCause(failure)
+                        .log("failed to commit log streams because the disk is full");
+            } else {
+                onFailure.accept(failure);
+            }
+            return;
+        }
+        Revision previous = last;
+        last = next;
+        rewriteManifest = false;
+        if (previous != null) previous.commit.close();
+    }
+
+    @Override
+    public synchronized Lsn flushedLsn(CollectionId id, Lsn applied) {
+        Revision current = last;
+        if (current == null) return flushed;
+        Lsn committed = current.commit.manifest().lsn();
+        boolean unchanged =
+                table.changedLsn().equals(committed) && availability.unavailableReason() == null;
+        // The result never decreases, because the log may be trimmed up to an earlier result.
+        flushed = max(flushed, unchanged ? max(committed, applied) : committed);
+        return flushed;
+    }
+
+    @Override
+    public Lsn committedLsn(CollectionId id) {
+        Revision current = last;
+        return current == null ? Lsn.NONE : current.commit.manifest().lsn();
+    }
+
+    @Override
+    public Lsn appliedLsn(CollectionId id) {
+        return max(appliedAtOpen, table.changedLsn());
+    }
+
+    @Override
+    public @Nullable Lsn pinCommit(
+            CollectionId id, Lsn applied, Map<CollectionId, CommitPin> pins) {
+        Revision current = last;
+        if (current != null) {
+            boolean complete = current.commit.isComplete();
+            // Blocks expired during this checkpoint. The next commit does not list them.
+            if (!complete && !postponed) return null;
+            pins.put(id, current.commit.pin(() -> requireTransferable(complete)));
+        }
+        return flushedLsn(id, applied);
+    }
+
+    private void requireTransferable(boolean complete) {
+        String reason = complete ? null : "the disk is too full to commit its log streams";
+        for (EventBlock block : table.blocks()) {
+            if (reason == null) reason = block.corruption();
+        }
+        if (reason != null)
+            throw StreamSnapshot.unavailable("this node cannot provide a snapshot: " + reason);
+    }
+
+    @Override
+    public @Nullable String unavailableReason(CollectionId id) {
+        return availability.unavailableReason();
+    }
+
+    @Override
+    public void markUnavailable(
+            CollectionId id, Lsn flushedLsn, CollectionUnavailableException cause) {
+        onFailure.accept(cause);
+    }
+
+    /** Notes expired blocks, whose files the last commit may still retain. */
+    void onExpired(Lsn lsn, Set<Long> blocks) {
+        expiries.add(new Expiry(lsn, blocks));
+    }
+
+    @Override
+    public boolean hasDroppedDirectories() {
+        return !expiries.isEmpty();
+    }
+
+    /**
+     * Deletes the files of expired blocks without a commit, which a full disk would not allow. This
+     * is safe once the catalog on disk includes the entry, because every restart then replays it.
+     * Pins keep their own references to the files.
+     */
+    @Override
+    public void deleteDroppedDirectories(Lsn persisted, List<Lsn> retained) {
+        var blocks = new HashSet<Long>();
+        for (Expiry expiry : List.copyOf(expiries)) {
+            if (expiry.lsn.compareTo(persisted) > 0) continue;
+            blocks.addAll(expiry.blocks);
+            expiries.remove(expiry);
+        }
+        if (blocks.isEmpty()) return;
+        Revision current = last;
+        if (current != null) current.commit.releaseBlocks(blocks);
+        if (prepared != null) prepared.commit.releaseBlocks(blocks);
+    }
+
+    /**
+     * Reads the last manifest from disk. If it is corrupt, the next checkpoint writes a new one.
+     *
+     * @return whether it is intact
+     */
+    boolean scrubManifest() {
+        Revision current = last;
+        if (current == null
+                || StreamCommit.isIntact(directory, current.commit.manifest())
+                || !current.equals(last)) {
+            return true;
+        }
+        log.atError()
+                .addKeyValue("path", directory.path())
+                .log("the stream manifest is corrupt; writing a new one");
+        rewriteManifest = true;
+        return false;
+    }
+
+    private static Lsn max(Lsn first, Lsn second) {
+        return first.compareTo(second) >= 0 ? first : second;
+    }
+}

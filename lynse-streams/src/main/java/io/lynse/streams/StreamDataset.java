@@ -1,0 +1,352 @@
+package io.lynse.streams;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.query.source.EventSource;
+import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.DatasetCatalog;
+import io.lynse.storage.dataset.DatasetFiles;
+import io.lynse.storage.dataset.RowChecksum;
+import io.lynse.storage.dataset.ScrubRateLimiter;
+import io.lynse.storage.dataset.StateChecksum;
+import io.lynse.storage.dataset.StoredCollection;
+import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.storage.entry.Operation;
+import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StreamSnapshot;
+import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.commit.StreamCommit;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.flush.SegmentOutput;
+import io.lynse.streams.flush.StreamCounters;
+import io.lynse.streams.flush.StreamFlusher;
+import io.lynse.streams.flush.StreamMerger;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The log streams of one replica, as a state machine of its store. For storage, all streams are one
+ * collection, which the first event creates.
+ */
+public final class StreamDataset implements Dataset, EventSource {
+    private static final Logger log = LoggerFactory.getLogger(StreamDataset.class);
+    private static final CollectionId ID = StoredCollection.RESERVED_ID;
+    private static final Duration COMMIT_RETRY = Duration.ofSeconds(5);
+
+    /** The database under which {@link #corruptCollections} lists streams. */
+    private static final String DATABASE = "_streams";
+
+    private final StreamDirectory directory;
+    private final StreamTable table;
+    private final StreamAvailability availability = new StreamAvailability();
+    private final StreamFlusher flusher;
+    private final StreamMerger merger;
+    private final StreamCommits commits;
+    private final StreamCounters counters;
+    private final TaskGroup retries;
+    private final long generationAtOpen;
+
+    private volatile @Nullable StoredCollection collection;
+    private volatile Runnable requestCheckpoint = () -> {};
+    // The last entry that must not be applied again. Accessed only by the apply thread.
+    private Lsn applied;
+
+    private StreamDataset(
+            StreamDirectory directory,
+            StreamCatalog catalog,
+            @Nullable StreamCommit commit,
+            Lsn flushed,
+            StreamResources resources) {
+        this.directory = directory;
+        StreamSettings settings = resources.settings;
+        counters = resources.counters();
+        collection = catalog.collection();
+        generationAtOpen = catalog.generationMin();
+        table = new StreamTable(directory, commit == null ? null : commit.manifest());
+        var output = new SegmentOutput(directory, settings.compression());
+        merger =
+                new StreamMerger(
+                        table,
+                        output,
+                        settings.flushBytes() / 2,
+                        resources.merges.newGroup(),
+                        counters);
+        flusher =
+                new StreamFlusher(
+                        table,
+                        output,
+                        settings.flushBytes(),
+                        resources.budget,
+                        resources.flushes.newGroup(),
+                        counters,
+                        new StreamFlusher.Callbacks(merger::request, this::fail));
+        commits =
+                new StreamCommits(
+                        directory, table, flusher, availability, this::fail, commit, flushed);
+        retries = resources.flushes.newGroup();
+        applied = commits.appliedLsn(ID);
+    }
+
+    /**
+     * Opens the last commit. If that fails, the streams are unavailable and their files are kept.
+     */
+    static StreamDataset open(
+            StreamDirectory directory,
+            StreamCatalog catalog,
+            Lsn flushed,
+            StreamResources resources) {
+        StreamCommit commit = null;
+        IOException failure = null;
+        try {
+            // Without the collection in the catalog, the log has all events.
+            StreamManifest manifest =
+                    catalog.collection() == null ? null : catalog.readManifest(directory, flushed);
+            if (manifest != null) commit = StreamCommit.existing(directory, manifest);
+            directory.deleteUnreferenced();
+        } catch (IOException unreadable) {
+            if (catalog.collection() == null) {
+                throw new StorageOpenException(
+                        "cannot clean " + directory.path() + ": " + unreadable, unreadable);
+            }
+            failure = unreadable;
+        }
+        var dataset = new StreamDataset(directory, catalog, commit, flushed, resources);
+        if (failure != null) dataset.fail(failure);
+        return dataset;
+    }
+
+    private void fail(Throwable cause) {
+        availability.fail(cause);
+        directory.close();
+        table.close();
+    }
+
+    @Override
+    public boolean accepts(Operation operation) {
+        return operation instanceof StreamOperation;
+    }
+
+    @Override
+    public void start(Host host) {
+        requestCheckpoint = host.requestCheckpoint();
+        flusher.start(host.diskExhausted());
+        merger.start(host.diskExhausted());
+        corruptStreams()
+                .forEach(
+                        (stream, reason) ->
+                                log.atError()
+                                        .addKeyValue("stream", stream)
+                                        .log("stream segment is corrupt: {}", reason));
+        retries.schedule(this::retryPostponedCommit, COMMIT_RETRY);
+    }
+
+    /** Storage takes no further checkpoint unless another entry is applied. */
+    private void retryPostponedCommit() {
+        if (commits.isPostponed() && availability.unavailableReason() == null)
+            requestCheckpoint.run();
+        retries.schedule(this::retryPostponedCommit, COMMIT_RETRY);
+    }
+
+    @Override
+    public DatasetCatalog catalog() {
+        return new StreamCatalog(collection, Math.max(generationAtOpen, commits.generation()));
+    }
+
+    @Override
+    public DatasetFiles files() {
+        return commits;
+    }
+
+    @Override
+    public ApplyResult.Result apply(Lsn lsn, Operation operation) {
+        ApplyResult.Result result =
+                switch ((StreamOperation) operation) {
+                    case StreamOperation.Append append -> append(lsn, append);
+                    case StreamOperation.Expire(long beforeMillis) -> expire(lsn, beforeMillis);
+                    case StreamOperation.Malformed(LynseError error) ->
+                            new ApplyResult.Rejected(error);
+                };
+        // A malformed entry must not hide the appends that a suspension skipped before it.
+        if (!(operation instanceof StreamOperation.Malformed)) applied = lsn;
+        return result;
+    }
+
+    @Override
+    public ApplyResult.Result reapply(Lsn lsn, Operation operation) {
+        StoredCollection stored = collection;
+        boolean contained = stored == null || lsn.compareTo(stored.covered(applied)) <= 0;
+        return contained ? new ApplyResult.DatabaseChanged() : apply(lsn, operation);
+    }
+
+    private ApplyResult.Result append(Lsn lsn, StreamOperation.Append append) {
+        availability.requireWritable();
+        String overLimit =
+                table.firstStreamOverLimit(
+                        append.batches().stream().map(StreamOperation.NamedBatch::stream).toList());
+        if (overLimit != null) {
+            return new ApplyResult.Rejected(
+                    LynseError.invalid(
+                            "index",
+                            "cannot create the stream "
+                                    + overLimit
+                                    + ": a shard group has at most "
+                                    + StreamTable.STREAMS_MAX
+                                    + " streams; write to an existing stream"));
+        }
+        var previous = new Lsn(lsn.value() - 1);
+        if (collection == null) collection = new StoredCollection(ID, previous);
+        if (!flusher.awaitRoom()) availability.suspendAfter(previous);
+        availability.requireWritable();
+        flusher.onAppended(
+                table.append(
+                        lsn,
+                        append.arrivalMillis(),
+                        append.blockBytesMax(),
+                        append.batches().stream()
+                                .map(each -> Map.entry(each.stream(), each.batch()))
+                                .toList()));
+        counters.appendedEvents().add(append.events());
+        return new ApplyResult.EventsAppended(append.events());
+    }
+
+    private ApplyResult.Result expire(Lsn lsn, long beforeMillis) {
+        if (availability.isSuspended()) {
+            // The skipped appends cannot change a sealed block, so it can free its space at once.
+            // The replay applies the entry again, for the other blocks.
+            onExpired(
+                    lsn,
+                    table.expire(
+                            table.changedLsn(),
+                            block -> block.sealed() && block.lastArrivalMillis() < beforeMillis));
+            requestCheckpoint.run();
+        }
+        availability.requireWritable();
+        onExpired(lsn, table.expire(lsn, block -> block.lastArrivalMillis() < beforeMillis));
+        return new ApplyResult.DatabaseChanged();
+    }
+
+    private void onExpired(Lsn lsn, Set<Long> blocks) {
+        if (blocks.isEmpty()) return;
+        commits.onExpired(lsn, blocks);
+        counters.expiredBlocks().add(blocks.size());
+    }
+
+    @Override
+    public boolean failedOnFullDisk() {
+        return availability.isSuspended();
+    }
+
+    @Override
+    public void reopenAfterDiskFull(Lsn lastApplied, Consumer<Lsn> replayAfter) {
+        flusher.onSpaceAvailable();
+        availability.resume(replayAfter);
+    }
+
+    @Override
+    public StreamSnapshot snapshot() {
+        String reason = availability.unavailableReason();
+        if (reason != null) throw StreamSnapshot.unavailable(reason);
+        return table.snapshot();
+    }
+
+    @Override
+    public void awaitEventsAfter(long sequence, Deadline deadline) {
+        table.awaitEventsAfter(sequence, deadline);
+    }
+
+    /** Returns why the streams reject all reads and writes, or null if they do not. */
+    public @Nullable String unavailableReason() {
+        return availability.unavailableReason();
+    }
+
+    /** Returns the streams that have a corrupt segment, each with the reason. */
+    public SortedMap<String, String> corruptStreams() {
+        var reasons = new TreeMap<String, String>();
+        for (EventBlock block : table.blocks()) {
+            String reason = block.corruption();
+            if (reason != null) reasons.putIfAbsent(block.stream(), reason);
+        }
+        return reasons;
+    }
+
+    @Override
+    public boolean scrub(ScrubRateLimiter rateLimiter) {
+        if (availability.corruptionReason() != null) return false;
+        boolean manifestIntact = commits.scrubManifest();
+        if (!manifestIntact) requestCheckpoint.run();
+        return StreamScrub.verify(table.blocks(), rateLimiter) && manifestIntact;
+    }
+
+    @Override
+    public @Nullable ChecksumView checksumView() {
+        StreamSnapshot snapshot;
+        try {
+            snapshot = snapshot();
+        } catch (LynseException unavailable) {
+            return null;
+        }
+        return new ChecksumView() {
+            @Override
+            public @Nullable StateChecksum compute() {
+                // A replica without streams must agree with a build that does not support them.
+                if (snapshot.lastSequence() == 0) return StateChecksum.of(Map.of());
+                RowChecksum checksum = snapshot.checksum();
+                return checksum == null ? null : StateChecksum.of(Map.of(ID, checksum));
+            }
+
+            @Override
+            public void close() {
+                snapshot.close();
+            }
+        };
+    }
+
+    /**
+     * Lists a corrupt stream as {@code _streams/NAME}, and a failure of all as {@code
+     * _streams/_all}.
+     */
+    @Override
+    public SortedMap<CollectionName, String> corruptCollections() {
+        var reasons =
+                new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
+        corruptStreams()
+                .forEach(
+                        (stream, reason) ->
+                                reasons.put(new CollectionName(DATABASE, stream), reason));
+        String reason = availability.corruptionReason();
+        if (reason != null) reasons.put(new CollectionName(DATABASE, "_all"), reason);
+        return reasons;
+    }
+
+    @Override
+    public @Nullable String restartReason() {
+        return availability.restartReason();
+    }
+
+    @Override
+    public void close() {
+        retries.close();
+        flusher.close();
+        merger.close();
+        directory.close();
+        table.close();
+    }
+}

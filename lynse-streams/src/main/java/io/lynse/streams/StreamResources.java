@@ -1,0 +1,37 @@
+package io.lynse.streams;
+
+import io.lynse.storage.resource.TaskPool;
+import io.lynse.streams.flush.BufferBudget;
+import io.lynse.streams.flush.StreamCounters;
+
+/** The threads, the memory budget and the counters that all replicas of a process share. */
+public final class StreamResources implements AutoCloseable {
+    private static final int FLUSH_THREADS = 2;
+
+    final StreamSettings settings;
+    final BufferBudget budget;
+    final TaskPool flushes = TaskPool.fixed("lynse-stream-flush", FLUSH_THREADS);
+    final TaskPool merges = TaskPool.lowPriority("lynse-stream-merge");
+    private final StreamCounters counters = new StreamCounters();
+
+    public StreamResources(StreamSettings settings) {
+        this.settings = settings;
+        budget = new BufferBudget(settings.memtableBytesMax(), counters);
+    }
+
+    public StreamCounters counters() {
+        return counters;
+    }
+
+    /** Returns the heap that the memtables of all replicas use. */
+    public long memtableBytes() {
+        return budget.usedBytes();
+    }
+
+    /** Stops the threads. Close the replicas first. */
+    @Override
+    public void close() {
+        flushes.close();
+        merges.close();
+    }
+}

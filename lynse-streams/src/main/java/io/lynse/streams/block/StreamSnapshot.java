@@ -1,0 +1,201 @@
+package io.lynse.streams.block;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.query.source.BatchChunk;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.storage.dataset.RowChecksum;
+import io.lynse.streams.segment.EventHash;
+import io.lynse.streams.segment.SegmentDescription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** The streams of a replica between two entries. It retains their segments until it is closed. */
+public final class StreamSnapshot implements EventSnapshot {
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    private final SortedMap<String, List<EventBlock>> blocksByStream;
+    private final Lsn changedLsn;
+    private final long lastSequence;
+    private final long version;
+    private final long revision;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    StreamSnapshot(
+            SortedMap<String, List<EventBlock>> blocksByStream,
+            Lsn changedLsn,
+            long lastSequence,
+            long version,
+            long revision) {
+        this.blocksByStream = Collections.unmodifiableSortedMap(blocksByStream);
+        this.changedLsn = changedLsn;
+        this.lastSequence = lastSequence;
+        this.version = version;
+        this.revision = revision;
+        forEachSegment(StoredSegment::retain);
+    }
+
+    public static LynseException unavailable(String reason) {
+        return new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
+    }
+
+    /** Returns the blocks of each stream, oldest first. The caller must not modify the lists. */
+    public SortedMap<String, List<EventBlock>> blocksByStream() {
+        return blocksByStream;
+    }
+
+    /** See {@link StreamTable#changedLsn}. */
+    public Lsn changedLsn() {
+        return changedLsn;
+    }
+
+    /** See {@link StreamTable#revision}. */
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    public long lastSequence() {
+        return lastSequence;
+    }
+
+    @Override
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public List<StreamSummary> streams() {
+        return blocksByStream.entrySet().stream()
+                .map(each -> summarize(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private static StreamSummary summarize(String name, List<EventBlock> blocks) {
+        long stored = 0;
+        long buffered = 0;
+        long rawBytes = 0;
+        long storedBytes = 0;
+        int segments = 0;
+        long minTime = Long.MAX_VALUE;
+        long maxTime = Long.MIN_VALUE;
+        long oldestArrival = Long.MAX_VALUE;
+        for (EventBlock block : blocks) {
+            buffered += block.buffer().events();
+            rawBytes += block.rawBytes();
+            segments += block.segments().size();
+            minTime = Math.min(minTime, block.buffer().minTimeNanos());
+            maxTime = Math.max(maxTime, block.buffer().maxTimeNanos());
+            oldestArrival = Math.min(oldestArrival, block.lastArrivalMillis());
+            for (StoredSegment segment : block.segments()) {
+                SegmentDescription file = segment.description();
+                stored += file.events();
+                storedBytes += file.bytes();
+                minTime = Math.min(minTime, file.minTimeNanos());
+                maxTime = Math.max(maxTime, file.maxTimeNanos());
+            }
+        }
+        return new StreamSummary(
+                name,
+                stored + buffered,
+                buffered,
+                rawBytes,
+                storedBytes,
+                blocks.size(),
+                segments,
+                minTime,
+                maxTime,
+                oldestArrival);
+    }
+
+    @Override
+    public List<EventChunk> chunks(
+            String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        var chunks = new ArrayList<EventChunk>();
+        for (EventBlock block : blocksByStream.getOrDefault(stream, List.of())) {
+            for (StoredSegment segment : block.segments()) {
+                SegmentDescription file = segment.description();
+                if (file.lastSequence() <= afterSequence
+                        || file.maxTimeNanos() < minTimeNanos
+                        || file.minTimeNanos() > maxTimeNanos) {
+                    continue;
+                }
+                String corruption = segment.corruption();
+                if (corruption != null) {
+                    throw unavailable(
+                            "stream "
+                                    + stream
+                                    + " cannot be read on this node: "
+                                    + corruption
+                                    + ". A member of a shard group is rebuilt from an intact"
+                                    + " member. On a standalone node, restore the data directory"
+                                    + " from a backup, or query another time range");
+                }
+                chunks.addAll(segment.file().chunks());
+            }
+            chunks.addAll(block.buffer().chunksAfter(afterSequence));
+        }
+        chunks.removeIf(
+                chunk ->
+                        chunk.lastSequence() <= afterSequence
+                                || chunk.maxTimeNanos() < minTimeNanos
+                                || chunk.minTimeNanos() > maxTimeNanos);
+        return chunks;
+    }
+
+    /**
+     * Returns a checksum of the stream names, the blocks and the events, which does not depend on
+     * flushes and merges. Reads no file. Returns null if a segment is known to be corrupt.
+     */
+    public @Nullable RowChecksum checksum() {
+        long events = 0;
+        long sum = lastSequence;
+        for (Map.Entry<String, List<EventBlock>> stream : blocksByStream.entrySet()) {
+            var hash = Hashing.xxh3_64().hashStream().putString(stream.getKey());
+            for (EventBlock block : stream.getValue()) {
+                if (block.corruption() != null) return null;
+                long eventHash = 0;
+                for (StoredSegment segment : block.segments()) {
+                    events += segment.description().events();
+                    eventHash += segment.description().eventHash();
+                }
+                events += block.buffer().events();
+                for (BatchChunk.Numbered each : block.buffer().batches()) {
+                    eventHash += EventHash.sum(each.firstSequence(), each.batch());
+                }
+                hash.putLong(block.firstSequence())
+                        .putLong(block.firstArrivalMillis())
+                        .putLong(block.lastArrivalMillis())
+                        .putBoolean(block.sealed())
+                        .putLong(eventHash);
+            }
+            sum += hash.getAsLong();
+        }
+        return new RowChecksum(events, sum);
+    }
+
+    private void forEachSegment(Consumer<StoredSegment> action) {
+        for (List<EventBlock> blocks : blocksByStream.values()) {
+            for (EventBlock block : blocks) block.segments().forEach(action);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) forEachSegment(StoredSegment::release);
+    }
+}

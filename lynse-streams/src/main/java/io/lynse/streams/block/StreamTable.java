@@ -1,0 +1,254 @@
+package io.lynse.streams.block;
+
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.query.event.EventBatch;
+import io.lynse.query.source.BatchChunk;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventSource;
+import io.lynse.storage.dataset.CollectionUnavailableException;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The applied state of all streams of a replica. The apply thread appends and expires events.
+ * Flushes and merges change only where the events are stored. Thread-safe.
+ *
+ * <p>Each stream is an immutable list of immutable blocks, so a snapshot copies only the map.
+ */
+public final class StreamTable implements AutoCloseable {
+    public static final int STREAMS_MAX = 1000;
+    public static final long BLOCK_AGE_MILLIS_MAX = Duration.ofHours(24).toMillis();
+
+    /** The source of {@link EventSnapshot#version}, which must be unique in the process. */
+    private static final AtomicLong VERSIONS = new AtomicLong();
+
+    private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
+    private Lsn changed;
+    private long lastSequence;
+    private long version = VERSIONS.incrementAndGet();
+    private long revision;
+    // No open block is older. This avoids a scan of all streams for each entry.
+    private long oldestOpenArrivalMillis;
+    private volatile long bufferedBytes;
+    private boolean closed;
+
+    /**
+     * @param manifest the last commit, or null if there is none
+     */
+    public StreamTable(StreamDirectory directory, @Nullable StreamManifest manifest) {
+        changed = manifest == null ? Lsn.NONE : manifest.lsn();
+        if (manifest == null) return;
+        lastSequence = manifest.lastSequence();
+        for (StreamManifest.ListedStream stream : manifest.streams()) {
+            streams.put(
+                    stream.name(),
+                    stream.blocks().stream()
+                            .map(block -> EventBlock.open(stream.name(), block, directory))
+                            .toList());
+        }
+    }
+
+    /** Returns the first name that would exceed {@link #STREAMS_MAX}, or null if all fit. */
+    public synchronized @Nullable String firstStreamOverLimit(List<String> names) {
+        var added = new HashSet<String>();
+        for (String name : names) {
+            if (!streams.containsKey(name)
+                    && added.add(name)
+                    && streams.size() + added.size() > STREAMS_MAX) return name;
+        }
+        return null;
+    }
+
+    /**
+     * Applies the batches of one entry atomically.
+     *
+     * @return the blocks that received events
+     */
+    public synchronized List<EventBlock> append(
+            Lsn lsn,
+            long arrivalMillis,
+            long blockBytesMax,
+            List<Map.Entry<String, EventBatch>> batches) {
+        requireOpen();
+        sealBlocksOpenSince(arrivalMillis - BLOCK_AGE_MILLIS_MAX);
+        var appended = new ArrayList<EventBlock>();
+        for (Map.Entry<String, EventBatch> each : batches) {
+            var blocks = new ArrayList<>(streams.getOrDefault(each.getKey(), List.of()));
+            EventBlock before =
+                    blocks.isEmpty() || blocks.getLast().sealed()
+                            ? EventBlock.empty(each.getKey(), lastSequence + 1, arrivalMillis)
+                            : blocks.removeLast();
+            EventBlock after =
+                    before.append(
+                            new BatchChunk.Numbered(lastSequence + 1, each.getValue()),
+                            arrivalMillis,
+                            blockBytesMax);
+            blocks.add(after);
+            appended.add(after);
+            streams.put(each.getKey(), blocks);
+            lastSequence += each.getValue().count();
+            addBufferedBytes(after.buffer().heapBytes() - before.buffer().heapBytes());
+        }
+        oldestOpenArrivalMillis = Math.min(oldestOpenArrivalMillis, arrivalMillis);
+        onEventsChanged(lsn);
+        notifyAll();
+        return appended;
+    }
+
+    private void sealBlocksOpenSince(long arrivalMillis) {
+        if (oldestOpenArrivalMillis > arrivalMillis) return;
+        oldestOpenArrivalMillis = Long.MAX_VALUE;
+        for (List<EventBlock> blocks : List.copyOf(streams.values())) {
+            if (blocks.isEmpty() || blocks.getLast().sealed()) continue;
+            EventBlock open = blocks.getLast();
+            if (open.firstArrivalMillis() <= arrivalMillis) {
+                replace(open, open.seal());
+            } else {
+                oldestOpenArrivalMillis =
+                        Math.min(oldestOpenArrivalMillis, open.firstArrivalMillis());
+            }
+        }
+    }
+
+    /** Drops the matching blocks, and returns their first sequence numbers. */
+    public Set<Long> expire(Lsn lsn, Predicate<EventBlock> isExpired) {
+        List<EventBlock> expired;
+        synchronized (this) {
+            requireOpen();
+            expired = blocks().stream().filter(isExpired).toList();
+            if (expired.isEmpty()) return Set.of();
+            streams.replaceAll((_, blocks) -> blocks.stream().filter(isExpired.negate()).toList());
+            expired.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
+            onEventsChanged(lsn);
+        }
+        expired.forEach(block -> block.segments().forEach(StoredSegment::release));
+        return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
+    }
+
+    private void onEventsChanged(Lsn lsn) {
+        changed = lsn;
+        version = VERSIONS.incrementAndGet();
+        revision++;
+    }
+
+    /** Adds a flushed segment to its block, unless the block has expired. */
+    public synchronized void publishFlush(EventBlock block, StoredSegment segment) {
+        EventBlock current = current(block);
+        if (current == null) return;
+        segment.retain();
+        EventBlock flushed = current.withFlushed(segment);
+        replace(current, flushed);
+        addBufferedBytes(flushed.buffer().heapBytes() - current.buffer().heapBytes());
+    }
+
+    /**
+     * Replaces the inputs of a merge, unless the block has expired. The caller retains the inputs.
+     */
+    public synchronized void publishMerge(
+            EventBlock block, List<StoredSegment> inputs, StoredSegment merged) {
+        EventBlock current = current(block);
+        if (current == null) return;
+        merged.retain();
+        replace(current, current.withMerged(inputs, merged));
+        inputs.forEach(StoredSegment::release);
+        revision++;
+    }
+
+    private @Nullable EventBlock current(EventBlock block) {
+        for (EventBlock each : streams.getOrDefault(block.stream(), List.of()).reversed()) {
+            if (each.firstSequence() == block.firstSequence()) return each;
+        }
+        return null;
+    }
+
+    private void replace(EventBlock before, EventBlock after) {
+        streams.computeIfPresent(
+                before.stream(),
+                (_, blocks) ->
+                        blocks.stream()
+                                .map(
+                                        each ->
+                                                each.firstSequence() == before.firstSequence()
+                                                        ? after
+                                                        : each)
+                                .toList());
+    }
+
+    private synchronized void addBufferedBytes(long bytes) {
+        bufferedBytes += bytes;
+    }
+
+    /** Returns the heap size of all memtables. Does not block. */
+    public long bufferedBytes() {
+        return bufferedBytes;
+    }
+
+    /** Returns the last entry that changed the streams. */
+    public synchronized Lsn changedLsn() {
+        return changed;
+    }
+
+    /** Returns a number that increases with every change that is worth a commit. */
+    public synchronized long revision() {
+        return revision;
+    }
+
+    /** Returns all blocks, without retaining their segments. */
+    public synchronized List<EventBlock> blocks() {
+        return streams.values().stream().flatMap(List::stream).toList();
+    }
+
+    /**
+     * @throws LynseException Unavailable if the table is closed
+     */
+    public synchronized StreamSnapshot snapshot() {
+        if (closed) {
+            throw StreamSnapshot.unavailable("the node is stopping, or its data is being replaced");
+        }
+        return new StreamSnapshot(new TreeMap<>(streams), changed, lastSequence, version, revision);
+    }
+
+    /** See {@link EventSource#awaitEventsAfter}. An interrupt also ends the wait. */
+    public synchronized void awaitEventsAfter(long sequence, Deadline deadline) {
+        try {
+            while (lastSequence <= sequence && !closed && !deadline.passed()) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new CollectionUnavailableException(
+                    "the log streams are unavailable on this node",
+                    new IllegalStateException("closed"));
+        }
+    }
+
+    /** Discards the memtables and releases the segments. Open snapshots stay readable. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        blocks().forEach(block -> block.segments().forEach(StoredSegment::release));
+        streams.clear();
+        bufferedBytes = 0;
+        notifyAll();
+    }
+}

@@ -1,0 +1,5 @@
+/** The applied state of the log streams: blocks, their memtables and segments, and snapshots. */
+@NullMarked
+package io.lynse.streams.block;
+
+import org.jspecify.annotations.NullMarked;

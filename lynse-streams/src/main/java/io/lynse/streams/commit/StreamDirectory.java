@@ -1,0 +1,153 @@
+package io.lynse.streams.commit;
+
+import io.lynse.storage.directory.AtomicFile;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files of the log streams. Each file has a reference count, and is deleted when the count
+ * reaches zero. Open segments, commits and pins hold the references. Thread-safe.
+ */
+public final class StreamDirectory implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StreamDirectory.class);
+    private static final Pattern MANIFEST = Pattern.compile("manifest_(\\d{1,18})");
+
+    private final Path path;
+    private final Map<String, Integer> references = new HashMap<>();
+    private volatile boolean created;
+    private boolean closed;
+
+    public StreamDirectory(Path path) {
+        this.path = path;
+    }
+
+    static String manifestName(long generation) {
+        return "manifest_" + generation;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    public Path resolve(String name) {
+        return path.resolve(name);
+    }
+
+    /** Durably creates the directory if it does not exist. */
+    public void create() throws IOException {
+        if (created) return;
+        AtomicFile.makeDirectory(path);
+        created = true;
+    }
+
+    /** Returns the manifest with the highest generation, or null if there is none. */
+    public @Nullable StreamManifest readLastManifest() throws IOException {
+        long generation = list().stream().mapToLong(StreamDirectory::generationOf).max().orElse(0);
+        return generation == 0 ? null : readManifest(generation);
+    }
+
+    StreamManifest readManifest(long generation) throws IOException {
+        Path file = resolve(manifestName(generation));
+        StreamManifest manifest = StreamManifest.decode(Files.readAllBytes(file), file);
+        if (manifest.generation() != generation) {
+            throw new IOException(
+                    "the manifest " + file + " has the generation " + manifest.generation());
+        }
+        return manifest;
+    }
+
+    /** Returns 0 if the file is not a manifest. */
+    private static long generationOf(String name) {
+        Matcher matcher = MANIFEST.matcher(name);
+        return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
+    }
+
+    /** Durably deletes all other manifests, so that the next start opens this one or none. */
+    public void rollBackTo(long generation) throws IOException {
+        if (!Files.isDirectory(path)) return;
+        for (String name : list()) {
+            long found = generationOf(name);
+            if (found != 0 && found != generation) Files.delete(resolve(name));
+        }
+        sync();
+    }
+
+    /** Durably deletes the directory, if it exists. */
+    public void delete() throws IOException {
+        if (!Files.isDirectory(path)) return;
+        for (String name : list()) Files.delete(resolve(name));
+        AtomicFile.delete(path);
+    }
+
+    /** Deletes the files that a crash or a stop left behind. Call before any file is written. */
+    public synchronized void deleteUnreferenced() throws IOException {
+        if (!Files.isDirectory(path)) return;
+        // The previous process may have stopped between renaming the manifest and this fsync.
+        sync();
+        for (String name : list()) {
+            if (!references.containsKey(name)) deleteQuietly(name);
+        }
+    }
+
+    public synchronized void retain(String name) {
+        references.merge(name, 1, Integer::sum);
+    }
+
+    public synchronized void release(String name) {
+        Integer remaining =
+                references.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
+        if (remaining == null && !closed) deleteQuietly(name);
+    }
+
+    /** Makes the contents of a file durable. */
+    public void syncFile(String name) throws IOException {
+        try (FileChannel channel = FileChannel.open(resolve(name), StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
+    void sync() throws IOException {
+        AtomicFile.syncDirectory(path);
+    }
+
+    private void deleteQuietly(String name) {
+        try {
+            Files.deleteIfExists(resolve(name));
+        } catch (IOException failure) {
+            log.atWarn()
+                    .addKeyValue("path", resolve(name))
+                    .setCause(failure)
+                    .log("failed to delete an unused stream file; the next startup will retry");
+        }
+    }
+
+    private List<String> list() throws IOException {
+        if (!Files.isDirectory(path)) return List.of();
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> String.valueOf(file.getFileName())).toList();
+        }
+    }
+
+    /**
+     * Stops deleting files. A query can release its files after a snapshot has replaced the
+     * directory.
+     */
+    @Override
+    public synchronized void close() {
+        closed = true;
+    }
+}

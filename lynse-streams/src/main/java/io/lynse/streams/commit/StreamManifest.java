@@ -1,0 +1,160 @@
+package io.lynse.streams.commit;
+
+import io.lynse.model.cluster.Lsn;
+import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.streams.segment.SegmentDescription;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * The streams of a replica after one log entry. Numbers are big-endian, and a list starts with its
+ * length as an int.
+ *
+ * <pre>
+ * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] crc32c(int)
+ * stream   = name(length as a short, then ASCII) [block]
+ * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment]
+ * segment  = id {@link SegmentDescription}
+ * </pre>
+ *
+ * Other numbers are longs. The checksum covers all bytes before it.
+ *
+ * @param lsn the manifest contains every entry up to this LSN, and no later one
+ */
+public record StreamManifest(
+        long generation, Lsn lsn, long lastSequence, List<ListedStream> streams) {
+
+    public record ListedStream(String name, List<ListedBlock> blocks) {}
+
+    public record ListedBlock(
+            long firstSequence,
+            long firstArrivalMillis,
+            long lastArrivalMillis,
+            boolean sealed,
+            List<ListedSegment> segments) {}
+
+    /**
+     * @param id a random number, so that a file name never refers to different contents, even after
+     *     a snapshot replaces the directory
+     */
+    public record ListedSegment(long id, SegmentDescription description) {
+        public String fileName() {
+            return fileName(id);
+        }
+
+        public static String fileName(long id) {
+            return HexFormat.of().toHexDigits(id) + ".seg";
+        }
+    }
+
+    private static final byte[] MAGIC = "LYNSESTM".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION = 1;
+
+    public Stream<ListedBlock> blocks() {
+        return streams.stream().flatMap(stream -> stream.blocks.stream());
+    }
+
+    public List<ListedSegment> segments() {
+        return blocks().flatMap(block -> block.segments.stream()).toList();
+    }
+
+    byte[] encode() throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        out.write(MAGIC);
+        out.writeInt(VERSION);
+        out.writeLong(generation);
+        out.writeLong(lsn.value());
+        out.writeLong(lastSequence);
+        out.writeInt(streams.size());
+        for (ListedStream stream : streams) {
+            out.writeUTF(stream.name);
+            out.writeInt(stream.blocks.size());
+            for (ListedBlock block : stream.blocks) write(block, out);
+        }
+        out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+        return bytes.toByteArray();
+    }
+
+    private static void write(ListedBlock block, DataOutputStream out) throws IOException {
+        out.writeLong(block.firstSequence);
+        out.writeLong(block.firstArrivalMillis);
+        out.writeLong(block.lastArrivalMillis);
+        out.writeBoolean(block.sealed);
+        out.writeInt(block.segments.size());
+        for (ListedSegment segment : block.segments) {
+            out.writeLong(segment.id);
+            segment.description.writeTo(out);
+        }
+    }
+
+    /**
+     * @throws IOException if the bytes are corrupt
+     * @throws StorageOpenException if a newer version of Lynse wrote them
+     */
+    static StreamManifest decode(byte[] bytes, Path file) throws IOException {
+        int end = bytes.length - Integer.BYTES;
+        if (end < MAGIC.length
+                || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
+                || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
+            throw new IOException("the manifest " + file + " is corrupt (checksum mismatch)");
+        }
+        var in =
+                new DataInputStream(
+                        new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
+        int version = in.readInt();
+        if (version != VERSION) {
+            throw new StorageOpenException(
+                    "the manifest "
+                            + file
+                            + " has format version "
+                            + version
+                            + ", but this build supports version "
+                            + VERSION
+                            + "; run a newer version of Lynse");
+        }
+        long generation = in.readLong();
+        var lsn = new Lsn(in.readLong());
+        long lastSequence = in.readLong();
+        var streams = new ArrayList<ListedStream>();
+        for (int remaining = in.readInt(); remaining > 0; remaining--) {
+            String name = in.readUTF();
+            var blocks = new ArrayList<ListedBlock>();
+            for (int count = in.readInt(); count > 0; count--) blocks.add(readBlock(in));
+            streams.add(new ListedStream(name, blocks));
+        }
+        return new StreamManifest(generation, lsn, lastSequence, streams);
+    }
+
+    private static ListedBlock readBlock(DataInputStream in) throws IOException {
+        long firstSequence = in.readLong();
+        long firstArrivalMillis = in.readLong();
+        long lastArrivalMillis = in.readLong();
+        boolean sealed = in.readBoolean();
+        var segments = new ArrayList<ListedSegment>();
+        for (int count = in.readInt(); count > 0; count--) {
+            segments.add(new ListedSegment(in.readLong(), SegmentDescription.readFrom(in)));
+        }
+        return new ListedBlock(
+                firstSequence, firstArrivalMillis, lastArrivalMillis, sealed, segments);
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        var crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,98 @@
+package io.lynse.streams.flush;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Limits the memtables of all replicas of a process. Above half of the budget, the replica with the
+ * most buffered bytes flushes. Above the budget, apply threads wait. Thread-safe.
+ */
+public final class BufferBudget {
+    /** A replica can also stop flushing without a notification, when its disk fills up. */
+    private static final long RECHECK_MILLIS = 100;
+
+    interface Holder {
+        long bufferedBytes();
+
+        /** Returns false while a flush would fail or must wait for disk space. */
+        boolean canFlush();
+
+        void requestFlush();
+    }
+
+    private final long bytesMax;
+    private final StreamCounters counters;
+    private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
+
+    public BufferBudget(long bytesMax, StreamCounters counters) {
+        this.bytesMax = bytesMax;
+        this.counters = counters;
+    }
+
+    void add(Holder holder) {
+        holders.add(holder);
+    }
+
+    void remove(Holder holder) {
+        holders.remove(holder);
+        onReleased();
+    }
+
+    public long usedBytes() {
+        long bytes = 0;
+        for (Holder holder : holders) bytes += holder.bufferedBytes();
+        return bytes;
+    }
+
+    boolean isExceeded() {
+        return usedBytes() > bytesMax;
+    }
+
+    boolean isUnderPressure() {
+        return usedBytes() > bytesMax / 2;
+    }
+
+    /**
+     * Returns the replica that should flush to relieve the budget, or null if none should or can.
+     */
+    @Nullable Holder nextToFlush() {
+        if (!isUnderPressure()) return null;
+        Holder largest = null;
+        long largestBytes = 0;
+        for (Holder holder : holders) {
+            long bytes = holder.bufferedBytes();
+            if (bytes > largestBytes && holder.canFlush()) {
+                largest = holder;
+                largestBytes = bytes;
+            }
+        }
+        return largest;
+    }
+
+    /** Requests a flush if the budget is under pressure. Returns whether it did. */
+    boolean relieve() {
+        Holder holder = nextToFlush();
+        if (holder != null) holder.requestFlush();
+        return holder != null;
+    }
+
+    /** Blocks while the budget is exceeded and a flush can change that. */
+    void awaitRoom() {
+        if (!isExceeded()) return;
+        long start = System.nanoTime();
+        try {
+            synchronized (this) {
+                while (isExceeded() && relieve()) wait(RECHECK_MILLIS);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        counters.backpressureNanos().add(System.nanoTime() - start);
+    }
+
+    synchronized void onReleased() {
+        notifyAll();
+    }
+}

@@ -1,0 +1,46 @@
+package io.lynse.streams.flush;
+
+import io.lynse.streams.block.StoredSegment;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.segment.Compression;
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentFileWriter;
+
+import java.io.IOException;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Writes the durable segment files of one replica. Thread-safe. */
+public final class SegmentOutput {
+    interface Content {
+        void writeTo(SegmentFileWriter writer) throws IOException;
+    }
+
+    private final StreamDirectory directory;
+    private final Compression compression;
+
+    public SegmentOutput(StreamDirectory directory, Compression compression) {
+        this.directory = directory;
+        this.compression = compression;
+    }
+
+    /**
+     * Writes and fsyncs a segment, which the caller must release. After a failure the file is
+     * deleted, so a failed fsync is never repeated on the same file.
+     */
+    StoredSegment write(Content content) throws IOException {
+        directory.create();
+        long id = ThreadLocalRandom.current().nextLong();
+        String name = StreamManifest.ListedSegment.fileName(id);
+        directory.retain(name);
+        try (SegmentFileWriter writer =
+                SegmentFileWriter.create(directory.resolve(name), compression)) {
+            content.writeTo(writer);
+            SegmentDescription description = writer.finish();
+            directory.syncFile(name);
+            return new StoredSegment(directory, new StreamManifest.ListedSegment(id, description));
+        } finally {
+            directory.release(name);
+        }
+    }
+}

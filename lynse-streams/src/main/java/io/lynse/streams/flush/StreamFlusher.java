@@ -1,0 +1,242 @@
+package io.lynse.streams.flush;
+
+import io.lynse.query.source.BatchChunk;
+import io.lynse.storage.disk.DiskFull;
+import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StoredSegment;
+import io.lynse.streams.block.StreamSnapshot;
+import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.commit.StreamManifest;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Writes the memtables of one replica to segments, one at a time. A memtable is flushed when it
+ * reaches the threshold, when its block is sealed, when the {@link BufferBudget} is under pressure,
+ * when ingestion pauses, and for a commit.
+ *
+ * <p>A flush that fails on a full disk changes nothing, and is retried every second.
+ */
+public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StreamFlusher.class);
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** When ingestion pauses, memtables of this size are flushed, because segments scan faster. */
+    private static final long IDLE_FLUSH_BYTES = 1 << 20;
+
+    /**
+     * @param onFlushed runs after a segment is added
+     * @param onFailure receives failures other than a full disk
+     */
+    public record Callbacks(Runnable onFlushed, Consumer<Throwable> onFailure) {}
+
+    private final StreamTable table;
+    private final SegmentOutput output;
+    private final long thresholdBytes;
+    private final BufferBudget budget;
+    private final TaskGroup tasks;
+    private final StreamCounters counters;
+    private final Callbacks callbacks;
+
+    private final ReentrantLock flushLock = new ReentrantLock();
+    private final AtomicBoolean requested = new AtomicBoolean();
+    private volatile BooleanSupplier diskExhausted = () -> false;
+    private volatile boolean diskFull;
+    private volatile boolean appendedSinceTick;
+    private volatile boolean idle;
+
+    public StreamFlusher(
+            StreamTable table,
+            SegmentOutput output,
+            long thresholdBytes,
+            BufferBudget budget,
+            TaskGroup tasks,
+            StreamCounters counters,
+            Callbacks callbacks) {
+        this.table = table;
+        this.output = output;
+        this.thresholdBytes = thresholdBytes;
+        this.budget = budget;
+        this.tasks = tasks;
+        this.counters = counters;
+        this.callbacks = callbacks;
+        budget.add(this);
+    }
+
+    public void start(BooleanSupplier exhausted) {
+        diskExhausted = exhausted;
+        tasks.schedule(this::tick, TICK);
+    }
+
+    private void tick() {
+        idle = !appendedSinceTick;
+        appendedSinceTick = false;
+        if (bufferedBytes() > 0) requestFlush();
+        tasks.schedule(this::tick, TICK);
+    }
+
+    /**
+     * Blocks the apply thread while the budget is exceeded.
+     *
+     * @return false if the budget stays exceeded because this replica's disk is full
+     */
+    public boolean awaitRoom() {
+        budget.awaitRoom();
+        return canFlush() || bufferedBytes() == 0 || !budget.isExceeded();
+    }
+
+    /** Starts the flushes that are due after an append to the given blocks. */
+    public void onAppended(List<EventBlock> blocks) {
+        appendedSinceTick = true;
+        idle = false;
+        if (canFlush() && blocks.stream().anyMatch(this::isDue)) requestFlush();
+        budget.relieve();
+    }
+
+    /** Lets {@link #awaitRoom} try a flush again. */
+    public void onSpaceAvailable() {
+        diskFull = false;
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return table.bufferedBytes();
+    }
+
+    @Override
+    public boolean canFlush() {
+        return !diskFull && !diskExhausted.getAsBoolean();
+    }
+
+    @Override
+    public void requestFlush() {
+        if (requested.compareAndSet(false, true)) tasks.execute(this::flushNext);
+    }
+
+    private boolean isDue(EventBlock block) {
+        long bytes = block.buffer().heapBytes();
+        return bytes >= thresholdBytes
+                || (bytes > 0 && block.sealed())
+                || (idle && bytes >= IDLE_FLUSH_BYTES);
+    }
+
+    private void flushNext() {
+        boolean flushed = false;
+        flushLock.lock();
+        try {
+            EventBlock block = diskExhausted.getAsBoolean() ? null : nextBlock();
+            if (block != null) {
+                flush(block).release();
+                flushed = true;
+            }
+        } catch (IOException | RuntimeException | Error failure) {
+            onFailure(failure);
+        } finally {
+            flushLock.unlock();
+            // A request during a flush that found nothing is repeated by the next tick or append.
+            requested.set(false);
+        }
+        if (!flushed) return;
+        requestFlush();
+        budget.relieve();
+    }
+
+    private @Nullable EventBlock nextBlock() {
+        boolean any = diskFull ? budget.isUnderPressure() : equals(budget.nextToFlush());
+        return table.blocks().stream()
+                .filter(block -> any ? !block.buffer().isEmpty() : isDue(block))
+                .max(Comparator.comparingLong(block -> block.buffer().heapBytes()))
+                .orElse(null);
+    }
+
+    /** Returns the new segment, which the caller must release. */
+    private StoredSegment flush(EventBlock block) throws IOException {
+        StoredSegment segment =
+                output.write(
+                        writer -> {
+                            for (BatchChunk.Numbered each : block.buffer().batches())
+                                writer.add(each.firstSequence(), each.batch());
+                        });
+        table.publishFlush(block, segment);
+        diskFull = false;
+        counters.flushes().increment();
+        counters.flushedBytes().add(segment.description().bytes());
+        budget.onReleased();
+        callbacks.onFlushed.run();
+        return segment;
+    }
+
+    /** Receives the flushed state. Its segments are retained during the call. */
+    public interface CommitWriter {
+        void write(StreamSnapshot snapshot, List<StreamManifest.ListedStream> streams)
+                throws IOException;
+    }
+
+    /**
+     * Flushes exactly the events of one snapshot, while later entries are applied.
+     *
+     * @return false if a flush or the writer failed
+     */
+    public boolean flushAll(CommitWriter writer) {
+        var written = new ArrayList<StoredSegment>();
+        flushLock.lock();
+        try (StreamSnapshot snapshot = table.snapshot()) {
+            var streams = new ArrayList<StreamManifest.ListedStream>();
+            for (Map.Entry<String, List<EventBlock>> stream :
+                    snapshot.blocksByStream().entrySet()) {
+                var blocks = new ArrayList<StreamManifest.ListedBlock>();
+                for (EventBlock block : stream.getValue()) {
+                    if (block.buffer().isEmpty()) {
+                        blocks.add(block.listed());
+                    } else {
+                        written.add(flush(block));
+                        blocks.add(block.withFlushed(written.getLast()).listed());
+                    }
+                }
+                streams.add(new StreamManifest.ListedStream(stream.getKey(), blocks));
+            }
+            writer.write(snapshot, streams);
+            diskFull = false;
+            return true;
+        } catch (IOException | RuntimeException | Error failure) {
+            onFailure(failure);
+            return false;
+        } finally {
+            flushLock.unlock();
+            written.forEach(StoredSegment::release);
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        if (!DiskFull.isCauseOf(failure)) {
+            callbacks.onFailure.accept(failure);
+        } else if (!diskFull) {
+            diskFull = true;
+            log.atWarn()
+                    .setCause(failure)
+                    .log("failed to flush log streams because the disk is full; retrying");
+        }
+        budget.onReleased();
+    }
+
+    /** Waits for the running flush. */
+    @Override
+    public void close() {
+        budget.remove(this);
+        tasks.closeAndWait();
+    }
+}

@@ -1,0 +1,110 @@
+package io.lynse.streams.flush;
+
+import io.lynse.storage.resource.TaskGroup;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StoredSegment;
+import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.segment.SegmentDescription;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/** Merges the small segments of one replica's blocks in the background, one merge at a time. */
+public final class StreamMerger implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StreamMerger.class);
+
+    private final StreamTable table;
+    private final SegmentOutput output;
+    private final long smallBytes;
+    private final TaskGroup tasks;
+    private final StreamCounters counters;
+    private final AtomicBoolean requested = new AtomicBoolean();
+    // Log replay may expire segments whose files are already deleted, so merges wait for it.
+    private volatile BooleanSupplier paused = () -> true;
+
+    /**
+     * @param smallBytes segments with fewer raw bytes are merged
+     * @param tasks must run one task at a time
+     */
+    public StreamMerger(
+            StreamTable table,
+            SegmentOutput output,
+            long smallBytes,
+            TaskGroup tasks,
+            StreamCounters counters) {
+        this.table = table;
+        this.output = output;
+        this.smallBytes = smallBytes;
+        this.tasks = tasks;
+        this.counters = counters;
+    }
+
+    public void start(BooleanSupplier diskExhausted) {
+        paused = diskExhausted;
+        request();
+    }
+
+    /** Looks for due merges in the background. */
+    public void request() {
+        if (requested.compareAndSet(false, true)) tasks.execute(this::mergeNext);
+    }
+
+    private void mergeNext() {
+        requested.set(false);
+        if (paused.getAsBoolean()) return;
+        for (EventBlock block : table.blocks()) {
+            long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
+            MergeChoice choice =
+                    MergeChoice.choose(
+                            sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
+            if (choice == null) continue;
+            if (merge(block, block.segments().subList(choice.from(), choice.to()))) request();
+            return;
+        }
+    }
+
+    /**
+     * A corrupt segment counts as large, so it is never an input. Empty lines count as one byte.
+     */
+    private long size(StoredSegment segment) {
+        SegmentDescription file = segment.description();
+        return segment.corruption() != null ? Long.MAX_VALUE : file.rawBytes() + file.events();
+    }
+
+    /** Returns false if the next merge should wait for the next flush. */
+    private boolean merge(EventBlock block, List<StoredSegment> inputs) {
+        List<StoredSegment> retained = inputs.stream().filter(StoredSegment::retain).toList();
+        try {
+            if (retained.size() < inputs.size()) return true; // the block has expired
+            StoredSegment merged =
+                    output.write(
+                            writer -> {
+                                for (StoredSegment input : inputs) writer.addAll(input.file());
+                            });
+            table.publishMerge(block, inputs, merged);
+            merged.release();
+            counters.merges().increment();
+            counters.mergedBytes().add(merged.description().bytes());
+            return true;
+        } catch (IOException | RuntimeException failure) {
+            log.atWarn()
+                    .addKeyValue("stream", block.stream())
+                    .setCause(failure)
+                    .log("failed to merge stream segments; the inputs are kept");
+            return inputs.stream().anyMatch(input -> input.corruption() != null);
+        } finally {
+            retained.forEach(StoredSegment::release);
+        }
+    }
+
+    /** Waits for the running merge. */
+    @Override
+    public void close() {
+        tasks.closeAndWait();
+    }
+}
