@@ -6,6 +6,7 @@ import com.google.re2j.PatternSyntaxException;
 import org.antlr.v4.runtime.Token;
 
 import java.util.ArrayDeque;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 
 /**
@@ -29,6 +30,15 @@ final class RegexValidator {
                     """,
                     java.util.regex.Pattern.COMMENTS | java.util.regex.Pattern.DOTALL);
 
+    private static final java.util.regex.Pattern IGNORE_CASE_FLAG =
+            java.util.regex.Pattern.compile("\\(\\?[a-zA-Z]*i");
+    private static final java.util.regex.Pattern ESCAPE =
+            java.util.regex.Pattern.compile("(?s)\\\\(?:x\\{0*(\\p{XDigit}{1,6})}|(.))");
+    private static final java.util.regex.Pattern UNFOLDABLE_LETTER =
+            java.util.regex.Pattern.compile("[\\x{1C80}-\\x{1C88}]");
+    private static final java.util.regex.Pattern UNFOLDABLE_RANGE =
+            java.util.regex.Pattern.compile("[\\x00-\\x{1C88}]-[\\x{1C80}-\\x{10FFFF}]");
+
     private RegexValidator() {}
 
     /** Compiles the pattern, or throws a QueryException with the position of the token. */
@@ -47,6 +57,12 @@ final class RegexValidator {
                             + " elements",
                     "Use smaller repetition counts, or use + or *.");
         }
+        if (foldsForever(regex)) {
+            throw SyntaxErrors.invalid(
+                    token,
+                    "a case-insensitive regular expression cannot include U+1C80 to U+1C88",
+                    "Remove the i flag, or exclude these characters from the range.");
+        }
         try {
             return Pattern.compile(regex);
         } catch (PatternSyntaxException invalid) {
@@ -55,6 +71,26 @@ final class RegexValidator {
                     "invalid regular expression: " + invalid.getDescription(),
                     "Use RE2 syntax, which has no backreferences and no lookaround.");
         }
+    }
+
+    /**
+     * RE2/J 1.8 follows the case mappings of a letter until it returns to that letter. Its tables
+     * predate nine Cyrillic letter variants, for which that loop never ends.
+     */
+    private static boolean foldsForever(String regex) {
+        if (!IGNORE_CASE_FLAG.matcher(regex).find()) return false;
+        for (Matcher element = ELEMENT.matcher(regex); element.find(); ) {
+            String text = ESCAPE.matcher(element.group()).replaceAll(RegexValidator::unescape);
+            if (UNFOLDABLE_LETTER.matcher(text).find()) return true;
+            if (text.startsWith("[") && UNFOLDABLE_RANGE.matcher(text).find()) return true;
+        }
+        return false;
+    }
+
+    private static String unescape(MatchResult escape) {
+        if (escape.group(1) == null) return Matcher.quoteReplacement(escape.group(2));
+        int codePoint = Math.min(Integer.parseInt(escape.group(1), 16), Character.MAX_CODE_POINT);
+        return Matcher.quoteReplacement(Character.toString(codePoint));
     }
 
     private static boolean expandsTooFar(String regex) {

@@ -154,6 +154,13 @@ class QueryParserTest {
     }
 
     @Test
+    void rejectsPatternsThatTheRegexLibraryCannotFold() {
+        for (String regex : List.of("(?i)ᲀ", "(?si:\\x{01c88})", "(?i)[\\x{100}-\\x{2000}]"))
+            assertThat(failure("| where match(a, \"" + regex + "\")").code()).isEqualTo(INVALID_QUERY);
+        assertThat(stage("| where match(a, \"(?i)[а-я一-龥]a-一\")")).isInstanceOf(Stage.Where.class);
+    }
+
+    @Test
     void recognizesUnsupportedCommands() {
         assertThat(failure("a | join id [search b]").code()).isEqualTo(UNSUPPORTED_COMMAND);
         assertThat(failure("a | streamstats count").code()).isEqualTo(UNSUPPORTED_COMMAND);
