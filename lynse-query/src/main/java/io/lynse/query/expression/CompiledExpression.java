@@ -145,8 +145,7 @@ public final class CompiledExpression {
                             (a, b) -> Values.text(a).startsWith(Values.text(b)));
             case ENDSWITH ->
                     binary(first, arguments[1], (a, b) -> Values.text(a).endsWith(Values.text(b)));
-            case CONTAINS ->
-                    binary(first, arguments[1], (a, b) -> Values.text(a).contains(Values.text(b)));
+            case CONTAINS -> binary(first, arguments[1], TextFunctions::contains);
             case MATCH -> match(first, expressions.get(1));
             case ABS -> unary(first, Arithmetic::abs);
             case CEIL -> unary(first, value -> Arithmetic.toWhole(value, Math::ceil));

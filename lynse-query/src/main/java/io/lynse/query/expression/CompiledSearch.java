@@ -109,6 +109,7 @@ public final class CompiledSearch {
     }
 
     private static boolean containsDelimited(String line, String token) {
+        TextFunctions.requireSearchable(line, token);
         for (int at = line.indexOf(token); at >= 0; at = line.indexOf(token, at + 1)) {
             if (!isInToken(line, at - 1) && !isInToken(line, at + token.length())) return true;
         }

@@ -14,6 +14,8 @@ final class TextFunctions {
     /** Twice the size of the longest line. */
     static final int CHARS_MAX = 2 << 20;
 
+    private static final long COMPARISONS_MAX = 1L << 31;
+
     private TextFunctions() {}
 
     static String join(String left, String right) {
@@ -27,6 +29,23 @@ final class TextFunctions {
                 QueryException.Code.QUERY_MEMORY_EXCEEDED,
                 "A computed string is longer than the limit of " + CHARS_MAX + " characters.",
                 "Shorten its parts with substr.");
+    }
+
+    /** A search can compare every pair of characters, and no deadline interrupts it. */
+    static void requireSearchable(String text, String pattern) {
+        if ((long) text.length() * pattern.length() <= COMPARISONS_MAX) return;
+        throw new QueryException(
+                QueryException.Code.QUERY_TOO_LARGE,
+                "Cannot search %d characters for a pattern of %d characters: the product of the lengths exceeds %d."
+                        .formatted(text.length(), pattern.length(), COMPARISONS_MAX),
+                "Use a shorter pattern.");
+    }
+
+    static boolean contains(Object value, Object part) {
+        String text = Values.text(value);
+        String pattern = Values.text(part);
+        requireSearchable(text, pattern);
+        return text.contains(pattern);
     }
 
     static long length(Object value) {
@@ -53,6 +72,7 @@ final class TextFunctions {
 
     /** After a mismatch, only the last {@code %} is retried, so the cost is at most quadratic. */
     static boolean like(String text, String pattern) {
+        requireSearchable(text, pattern);
         int at = 0;
         int next = 0;
         int retryAt = 0;

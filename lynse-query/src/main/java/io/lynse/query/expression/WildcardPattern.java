@@ -23,6 +23,7 @@ public final class WildcardPattern {
         if (!text.startsWith(parts.getFirst()) || !text.endsWith(parts.getLast())) return false;
         int at = parts.getFirst().length();
         for (int i = 1; i < parts.size() - 1; i++) {
+            TextFunctions.requireSearchable(text, parts.get(i));
             int found = text.indexOf(parts.get(i), at);
             if (found < 0) return false;
             at = found + parts.get(i).length();

@@ -80,7 +80,8 @@ final class SyntaxErrors extends BaseErrorListener {
                     ? "A command must follow |. " + Suggestions.list(EXAMPLES.keySet())
                     : "Example: " + example;
         }
-        if (tokens.get(0).getType() == PipelineLexer.INDEX && offending.getText().equalsIgnoreCase("index"))
+        if (tokens.get(0).getType() == PipelineLexer.INDEX
+                && offending.getText().equalsIgnoreCase("index"))
             return "To read several streams, list them: from app, web";
         return "Put special characters and keywords in double quotes."
                 + " Example: from app, web \"a=(b)\" level=error | head 5";

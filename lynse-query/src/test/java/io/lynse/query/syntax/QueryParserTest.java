@@ -156,7 +156,8 @@ class QueryParserTest {
     @Test
     void rejectsPatternsThatTheRegexLibraryCannotFold() {
         for (String regex : List.of("(?i)ᲀ", "(?si:\\x{01c88})", "(?i)[\\x{100}-\\x{2000}]"))
-            assertThat(failure("| where match(a, \"" + regex + "\")").code()).isEqualTo(INVALID_QUERY);
+            assertThat(failure("| where match(a, \"" + regex + "\")").code())
+                    .isEqualTo(INVALID_QUERY);
         assertThat(stage("| where match(a, \"(?i)[а-я一-龥]a-一\")")).isInstanceOf(Stage.Where.class);
     }
 

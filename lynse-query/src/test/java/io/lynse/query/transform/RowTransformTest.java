@@ -149,6 +149,16 @@ class RowTransformTest {
     }
 
     @Test
+    void limitsTheCostOfOneTextSearch() {
+        Map<String, Object> row = Map.of("_raw", "a".repeat(1 << 20), "p", "a".repeat(5_000));
+        for (String query :
+                List.of("| where _raw like p", "| where contains(_raw, p)", "b".repeat(5_000))) {
+            assertThat(assertThrows(QueryException.class, () -> run(query, row)).code())
+                    .isEqualTo(QueryException.Code.QUERY_TOO_LARGE);
+        }
+    }
+
+    @Test
     void limitsComputedText() {
         for (String query :
                 List.of(
