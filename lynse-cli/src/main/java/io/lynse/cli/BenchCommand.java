@@ -14,7 +14,8 @@ import java.util.concurrent.Callable;
         description = {
             "Runs benchmarks on this machine. lynse bench engine measures storage and search on one"
                     + " node, without a network.",
-            "See lynse bench engine --help for its options."
+            "lynse bench logs measures log ingest and queries on one node, through HTTP. Add --help"
+                + " to either for its options."
         })
 final class BenchCommand implements Callable<Integer> {
 

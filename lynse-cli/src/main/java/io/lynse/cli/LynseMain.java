@@ -2,9 +2,13 @@ package io.lynse.cli;
 
 import io.lynse.cli.adopt.AdoptionFailedException;
 import io.lynse.cli.client.HttpStatusException;
+import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LynseUnreachable;
 import io.lynse.cli.dataset.DatasetException;
 import io.lynse.cli.demo.DemoCommand;
+import io.lynse.cli.ingest.IngestCommand;
+import io.lynse.cli.query.QueryCommand;
+import io.lynse.cli.query.TailCommand;
 import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -17,16 +21,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** The command line client. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
 @Command(
         name = "lynse",
-        description = "A distributed vector database compatible with LynseDB's HTTP API.",
+        description = "A replicated database for vectors and logs.",
         subcommands = {
             ServerHelpCommand.class,
             ServeHelpCommand.class,
             DemoCommand.class,
+            IngestCommand.class,
+            QueryCommand.class,
+            TailCommand.class,
             StatusCommand.class,
             ClusterCommand.class,
             BenchCommand.class,
@@ -56,7 +67,13 @@ public final class LynseMain implements Runnable {
     private boolean version;
 
     public static void main(String[] arguments) {
-        System.exit(execute(commandLine(), System.getenv(), arguments));
+        // Results are UTF-8 in every locale, so that an export loses no characters.
+        var out =
+                new PrintWriter(
+                        new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
+        int exitCode = execute(commandLine().setOut(out), System.getenv(), arguments);
+        out.flush();
+        System.exit(exitCode);
     }
 
     /** Runs a command with the default port of this environment, and returns the exit code. */
@@ -73,6 +90,7 @@ public final class LynseMain implements Runnable {
     static CommandLine commandLine() {
         var line = new CommandLine(new LynseMain()).setDefaultValueProvider(DefaultPort.STANDARD);
         line.getCommandSpec().version(ProductVersion.line());
+        line.setCaseInsensitiveEnumValuesAllowed(true);
         return line.setExecutionExceptionHandler(LynseMain::handleFailure).setUsageHelpWidth(110);
     }
 
@@ -95,6 +113,8 @@ public final class LynseMain implements Runnable {
             case AdoptionFailedException error ->
                     command.getErr().println("lynse: " + error.getMessage());
             case HttpStatusException error ->
+                    command.getErr().println("lynse: " + error.getMessage());
+            case LogRequestException error ->
                     command.getErr().println("lynse: " + error.getMessage());
             case LynseUnreachable error -> command.getErr().println("lynse: " + error.getMessage());
             case DatasetException error -> command.getErr().println("lynse: " + error.getMessage());

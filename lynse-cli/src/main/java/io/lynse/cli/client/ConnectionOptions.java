@@ -1,0 +1,57 @@
+package io.lynse.cli.client;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+import java.net.URI;
+
+/** The options that the log commands share. */
+public final class ConnectionOptions {
+
+    @Option(
+            names = {"--url", "--server"},
+            paramLabel = "URL",
+            description = "the URL of any node or coordinator; default ${DEFAULT-VALUE}")
+    @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
+    private String url;
+
+    @Option(
+            names = "--api-key",
+            paramLabel = "KEY",
+            defaultValue = "${env:LYNSE_API_KEY}",
+            description = "the server's API key, if required (LYNSE_API_KEY)")
+    private @Nullable String apiKey;
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
+    private boolean help;
+
+    /** Validates the options and returns a client. */
+    public LogsClient connect(CommandLine command) {
+        if (apiKey != null && !isHeaderValue(apiKey)) {
+            throw new ParameterException(command, "the API key must be printable ASCII");
+        }
+        String invalid = "--url must have the form http://HOST:PORT or https://HOST:PORT";
+        URI uri;
+        try {
+            uri = URI.create(url);
+        } catch (IllegalArgumentException malformed) {
+            throw new ParameterException(command, invalid, malformed);
+        }
+        if (!url.matches("(?i)https?://.*") || uri.getHost() == null || uri.getPort() > 65_535) {
+            throw new ParameterException(command, invalid);
+        }
+        return new LogsClient(uri, apiKey == null || apiKey.isEmpty() ? null : apiKey);
+    }
+
+    /** Returns whether an HTTP header can carry the text unchanged. */
+    public static boolean isHeaderValue(String text) {
+        return text.chars().allMatch(c -> c >= ' ' && c <= '~');
+    }
+}

@@ -1,0 +1,184 @@
+package io.lynse.cli.client;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/** A client for the log routes under {@code /api/v1}. Calls throw {@link LogRequestException}. */
+public final class LogsClient implements AutoCloseable {
+
+    private static final JsonMapper JSON = JsonMapper.shared();
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration INGEST_TIMEOUT = Duration.ofSeconds(45);
+
+    /** Longer than the server's limit of five minutes, so that the server's error arrives first. */
+    private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(6);
+
+    /** Four missed heartbeats. */
+    private static final Duration TAIL_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int ERROR_BYTES_MAX = 1 << 16;
+
+    /** The numbers of lines that the server stored and rejected. */
+    public record IngestCounts(long accepted, long failed) {}
+
+    private final URI base;
+    private final @Nullable String apiKey;
+    private final HttpClient http =
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .build();
+
+    /**
+     * Creates a client.
+     *
+     * @param apiKey sent as a bearer token, or null for no authentication
+     */
+    public LogsClient(URI base, @Nullable String apiKey) {
+        this.base = base;
+        this.apiKey = apiKey;
+    }
+
+    /**
+     * Stores one event per line. A repeated call with the same key stores nothing twice.
+     *
+     * @param headers for example {@code X-Index}
+     */
+    public IngestCounts ingest(byte[] lines, Map<String, String> headers, String idempotencyKey) {
+        HttpRequest.Builder request =
+                request("/ingest/raw", INGEST_TIMEOUT)
+                        .header("Content-Type", "text/plain; charset=utf-8")
+                        .header("Idempotency-Key", idempotencyKey)
+                        .POST(BodyPublishers.ofByteArray(lines));
+        headers.forEach(request::header);
+        JsonNode data = data(request.build());
+        return new IngestCounts(data.path("accepted").asLong(0), data.path("failed").asLong(0));
+    }
+
+    /** Runs a query and returns the {@code data} of the response. */
+    public JsonNode query(Map<String, ?> parameters) {
+        return data(post("/query", parameters));
+    }
+
+    /**
+     * Runs a query without a limit, and passes each row to {@code rows} until that returns false.
+     */
+    public void stream(Map<String, ?> parameters, Predicate<JsonNode> rows) {
+        try (var lines =
+                new ResponseLines(send(post("/query/stream", parameters)), QUERY_TIMEOUT)) {
+            while (true) {
+                String line = lines.next();
+                if (line.isEmpty()) continue;
+                JsonNode row = parse(line);
+                // The value of a field is never an object, so a row cannot imitate these two.
+                if (row.path("__meta").isObject()) return;
+                if (row.path("__error").isObject()) {
+                    throw LogRequestException.ofStreamError(row.path("__error"));
+                }
+                if (!rows.test(row)) return;
+            }
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
+    }
+
+    /**
+     * Opens a live tail, and passes the name and data of each message to {@code messages} until
+     * that returns false.
+     */
+    public void tail(String query, int count, String from, BiPredicate<String, JsonNode> messages) {
+        String path = "/tail?q=" + encode(query) + "&count=" + count + "&from=" + encode(from);
+        HttpRequest request = request(path, QUERY_TIMEOUT).GET().build();
+        try (var lines = new ResponseLines(send(request), TAIL_TIMEOUT)) {
+            String name = "";
+            while (true) {
+                String line = lines.next();
+                if (line.startsWith("event:")) {
+                    name = line.substring("event:".length()).strip();
+                } else if (line.startsWith("data:")
+                        && !messages.test(name, parse(line.substring("data:".length())))) {
+                    return;
+                }
+            }
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+
+    private HttpRequest post(String path, Map<String, ?> body) {
+        return request(path, QUERY_TIMEOUT)
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))
+                .build();
+    }
+
+    private HttpRequest.Builder request(String path, Duration timeout) {
+        var builder = HttpRequest.newBuilder(base.resolve("/api/v1" + path)).timeout(timeout);
+        return apiKey == null ? builder : builder.header("Authorization", "Bearer " + apiKey);
+    }
+
+    private JsonNode data(HttpRequest request) {
+        try (InputStream body = send(request)) {
+            String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            JsonNode data = parse(text).path("data");
+            if (!data.isObject()) throw LogRequestException.ofUnexpectedBody(base, text);
+            return data;
+        } catch (IOException failure) {
+            throw LogRequestException.ofConnection(base, failure);
+        }
+    }
+
+    private InputStream send(HttpRequest request) throws IOException {
+        HttpResponse<InputStream> response;
+        try {
+            response = http.send(request, BodyHandlers.ofInputStream());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", interrupted);
+        }
+        if (response.statusCode() == 200) return response.body();
+        String seconds = response.headers().firstValue("Retry-After").orElse("");
+        try (InputStream body = response.body()) {
+            throw LogRequestException.ofResponse(
+                    request.uri(),
+                    response.statusCode(),
+                    Duration.ofSeconds(seconds.matches("[0-9]{1,6}") ? Long.parseLong(seconds) : 0),
+                    new String(body.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8));
+        }
+    }
+
+    private JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JacksonException notJson) {
+            throw LogRequestException.ofUnexpectedBody(base, text);
+        }
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,205 @@
+package io.lynse.cli.ingest;
+
+import io.lynse.cli.CommandFailedException;
+import io.lynse.cli.client.ConnectionOptions;
+import io.lynse.cli.client.LogRequestException;
+import io.lynse.cli.client.LogsClient;
+import io.lynse.cli.client.LogsClient.IngestCounts;
+import io.lynse.cli.client.TerminalText;
+import io.lynse.cli.ingest.LineBatcher.LineBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.EOFException;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** Sends the lines of files or of standard input as log events. */
+@Command(
+        name = "ingest",
+        description =
+                "Stores each line of the files as a log event. Detects gzip and UTF-16. Exits with"
+                        + " code 1 if any line was not stored.",
+        sortOptions = false)
+public final class IngestCommand implements Callable<Integer> {
+
+    private static final String STANDARD_INPUT = "-";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "1..*",
+            description = "a log file, or - for standard input")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private List<String> files;
+
+    @Option(names = "--index", paramLabel = "NAME", description = "the stream; default main")
+    private @Nullable String index;
+
+    @Option(names = "--source", paramLabel = "TEXT", description = "the _source of every event")
+    private @Nullable String source;
+
+    @Option(
+            names = "--sourcetype",
+            paramLabel = "TEXT",
+            description = "the _sourcetype of every event")
+    private @Nullable String sourcetype;
+
+    @Option(
+            names = "--host",
+            paramLabel = "NAME",
+            description = "the host of every event; default: the host that each line names")
+    private @Nullable String host;
+
+    @Option(
+            names = "--retry-secs",
+            paramLabel = "N",
+            defaultValue = "60",
+            description =
+                    "how long to retry a batch after a temporary failure; default ${DEFAULT-VALUE}")
+    private int retrySeconds;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private ConnectionOptions connection;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (retrySeconds < 0) throw usageError("--retry-secs must not be negative");
+        if (Collections.frequency(files, STANDARD_INPUT) > 1) {
+            throw usageError("standard input (-) can be read only once");
+        }
+        Map<String, String> headers = headers();
+        files.forEach(IngestCommand::requireReadable);
+        // The launcher sets the property, because Java cannot test standard error alone.
+        boolean terminal = Boolean.getBoolean("lynse.stderr-terminal");
+        var progress = new IngestProgress(spec.commandLine().getErr(), terminal, totalBytes());
+        boolean complete = true;
+        try (LogsClient client = connection.connect(spec.commandLine())) {
+            var sender =
+                    new BatchSender(
+                            client, headers, Duration.ofSeconds(retrySeconds), progress::warn);
+            try {
+                for (String file : files) complete &= ingest(file, sender, progress);
+            } finally {
+                progress.clear();
+                spec.commandLine().getOut().println(progress.summary());
+            }
+        }
+        return complete && progress.failedLines() == 0 ? 0 : 1;
+    }
+
+    /** Returns whether the whole input could be read. */
+    private static boolean ingest(String file, BatchSender sender, IngestProgress progress)
+            throws InterruptedException {
+        String name = file.equals(STANDARD_INPUT) ? "standard input" : TerminalText.escape(file);
+        var batcher =
+                new LineBatcher(
+                        batch -> send(name, batch, sender, progress),
+                        line -> {
+                            progress.warn(
+                                    "%s, line %d: skipped, because it exceeds the limit of 1 MiB"
+                                            .formatted(name, line));
+                            progress.add(0, 1);
+                        });
+        try {
+            InputStream in = file.equals(STANDARD_INPUT) ? System.in : new FileInputStream(file);
+            InputPump.run(progress.counting(in), batcher);
+            return true;
+        } catch (EOFException truncated) {
+            progress.warn(
+                    name
+                            + ": the gzip data is truncated. The complete lines before the end were"
+                            + " sent.");
+        } catch (IOException failure) {
+            progress.warn("cannot read " + name + ": " + failure.getMessage());
+        }
+        return false;
+    }
+
+    private static void send(
+            String name, LineBatch batch, BatchSender sender, IngestProgress progress) {
+        String lines = "%s, lines %d to %d".formatted(name, batch.firstLine(), batch.lastLine());
+        IngestCounts counts;
+        try {
+            counts = sender.send(batch.body());
+        } catch (LogRequestException failure) {
+            String outcome = failure.isTemporary() ? "may be stored in part" : "were rejected";
+            throw new CommandFailedException(
+                    "%s%nStopped at %s. These lines %s, and later lines were not sent."
+                            .formatted(failure.getMessage(), lines, outcome),
+                    failure);
+        }
+        if (counts.failed() > 0) {
+            progress.warn(
+                    "%s: the server rejected %d of these lines".formatted(lines, counts.failed()));
+        }
+        progress.add(counts.accepted(), counts.failed());
+    }
+
+    private Map<String, String> headers() {
+        var headers = new HashMap<String, String>();
+        putHeader(headers, "X-Index", "--index", index);
+        putHeader(headers, "X-Source", "--source", source);
+        putHeader(headers, "X-Source-Type", "--sourcetype", sourcetype);
+        putHeader(headers, "X-Host", "--host", host);
+        return headers;
+    }
+
+    private void putHeader(
+            Map<String, String> headers, String header, String option, @Nullable String value) {
+        if (value == null) return;
+        if (value.isBlank() || !ConnectionOptions.isHeaderValue(value)) {
+            throw usageError(
+                    option
+                            + " must be printable ASCII and not empty, because it is sent as an"
+                            + " HTTP header");
+        }
+        headers.put(header, value);
+    }
+
+    // All files are checked first, so that a misspelled name does not leave a partial import.
+    private static void requireReadable(String name) {
+        if (name.equals(STANDARD_INPUT)) return;
+        var file = new File(name);
+        if (file.canRead() && !file.isDirectory()) return;
+        String reason = "no such file";
+        if (file.exists()) reason = file.isDirectory() ? "it is a directory" : "permission denied";
+        throw new CommandFailedException(
+                "cannot read %s: %s. Nothing was sent."
+                        .formatted(TerminalText.escape(name), reason));
+    }
+
+    private long totalBytes() {
+        long total = 0;
+        for (String name : files) {
+            var file = new File(name);
+            if (name.equals(STANDARD_INPUT) || !file.isFile()) return 0;
+            total += file.length();
+        }
+        return total;
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Implements {@code lynse ingest}, which reads log files and pipes and sends their lines in
+ * batches.
+ */
+@NullMarked
+package io.lynse.cli.ingest;
+
+import org.jspecify.annotations.NullMarked;

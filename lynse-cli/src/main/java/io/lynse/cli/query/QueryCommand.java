@@ -1,0 +1,178 @@
+package io.lynse.cli.query;
+
+import io.lynse.cli.client.ConnectionOptions;
+import io.lynse.cli.client.LogRequestException;
+import io.lynse.cli.client.LogsClient;
+import io.lynse.cli.client.TerminalText;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Runs a log query and prints its result. */
+@Command(
+        name = "query",
+        description = "Runs a log query and prints the result.",
+        sortOptions = false)
+public final class QueryCommand implements Callable<Integer> {
+
+    /** The default limit. Results with a higher limit are streamed. */
+    private static final int PAGE_ROWS = 1_000;
+
+    enum ResultFormat {
+        TABLE,
+        JSON,
+        CSV
+    }
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "QUERY",
+            description = "for example 'level=error | stats count by host'")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private String query;
+
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            description = "only recent events, for example 15m or 7d")
+    private @Nullable String since;
+
+    @Option(
+            names = "--from",
+            paramLabel = "TIME",
+            description =
+                    "the inclusive start: an RFC 3339 time, now, or a relative time such as -2h")
+    private @Nullable String from;
+
+    @Option(names = "--to", paramLabel = "TIME", description = "the exclusive end")
+    private @Nullable String to;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "print at most N rows; default " + PAGE_ROWS)
+    private @Nullable Long limit;
+
+    @Option(names = "--all", description = "print every row")
+    private boolean all;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "table, json (one object per line) or csv; default table")
+    private ResultFormat format = ResultFormat.TABLE;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private ConnectionOptions connection;
+
+    @Override
+    public Integer call() {
+        QueryText.requireDecoded(spec.commandLine(), query);
+        long rowsMax = rowsMax();
+        Map<String, Object> parameters = parameters();
+        try (LogsClient client = connection.connect(spec.commandLine())) {
+            if (rowsMax > PAGE_ROWS) {
+                printStream(client, parameters, rowsMax);
+            } else {
+                parameters.put("limit", rowsMax);
+                printPage(ResultRows.of(client.query(parameters)));
+            }
+        } catch (LogRequestException failure) {
+            throw QueryText.withMarker(failure, query);
+        } finally {
+            out().flush();
+        }
+        // A closed pipe or a full disk must not look like a complete export.
+        return out().checkError() ? 1 : 0;
+    }
+
+    private void printPage(ResultRows result) {
+        try (RowPrinter printer = printer(result.columns())) {
+            result.rows().forEach(printer::print);
+        }
+        if (result.total() > result.rows().size()) {
+            note(
+                    "Showing %d of %d rows. Use --limit or --all for more."
+                            .formatted(result.rows().size(), result.total()));
+        } else if (result.rows().isEmpty()) {
+            note("No results.");
+        }
+    }
+
+    private void printStream(LogsClient client, Map<String, Object> parameters, long rowsMax) {
+        var received = new AtomicLong();
+        try (RowPrinter printer = printer(List.of())) {
+            client.stream(
+                    parameters,
+                    row -> {
+                        if (received.incrementAndGet() > rowsMax) return false;
+                        printer.print(row);
+                        // checkError flushes, so it is not called for every row.
+                        return received.get() % PAGE_ROWS != 0 || !out().checkError();
+                    });
+        }
+        if (received.get() > rowsMax) {
+            note("Showing the first %d rows. Use --all for more.".formatted(rowsMax));
+        } else if (received.get() == 0) {
+            note("No results.");
+        }
+    }
+
+    private RowPrinter printer(List<String> columns) {
+        PrintWriter out = out();
+        return switch (format) {
+            case TABLE -> new TablePrinter(out, columns);
+            case JSON -> row -> out.print(TerminalText.escape(row.toString()) + "\n");
+            case CSV -> new CsvPrinter(out, columns);
+        };
+    }
+
+    private long rowsMax() {
+        if (limit == null) return all ? Long.MAX_VALUE : PAGE_ROWS;
+        if (all) throw usageError("--limit and --all cannot be combined");
+        if (limit < 1) throw usageError("--limit must be at least 1. Use --all for every row.");
+        return limit;
+    }
+
+    private Map<String, Object> parameters() {
+        if (since != null && from != null)
+            throw usageError("--since and --from cannot be combined");
+        var parameters = new HashMap<String, Object>();
+        parameters.put("q", query);
+        if (since != null) parameters.put("from", QueryText.since(spec.commandLine(), since));
+        if (from != null) parameters.put("from", from);
+        if (to != null) parameters.put("to", to);
+        return parameters;
+    }
+
+    private void note(String message) {
+        out().flush();
+        spec.commandLine().getErr().println(message);
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}
