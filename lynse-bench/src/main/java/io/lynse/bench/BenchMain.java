@@ -9,11 +9,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The {@code lynse bench} command, for benchmarks that run a node's code in-process. */
+/** The {@code lynse bench} command. */
 @Command(
         name = "lynse bench",
         description = "Runs benchmarks on this machine.",
-        subcommands = {EngineBench.class, HelpCommand.class})
+        subcommands = {EngineBench.class, LogsBenchCommand.class, HelpCommand.class})
 public final class BenchMain implements Runnable {
 
     @Spec private @Nullable CommandSpec spec;

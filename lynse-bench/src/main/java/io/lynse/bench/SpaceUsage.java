@@ -49,7 +49,7 @@ final class SpaceUsage {
         }
     }
 
-    private static long fileBytes(Path directory) {
+    static long fileBytes(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
                     .mapToLong(file -> file.toFile().length())

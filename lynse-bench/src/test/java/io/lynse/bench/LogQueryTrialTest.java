@@ -1,0 +1,67 @@
+package io.lynse.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+class LogQueryTrialTest {
+
+    private static final JsonMapper JSON = JsonMapper.shared();
+
+    private final GeneratedEvents generator = new GeneratedEvents(1_000);
+    private final List<String> lines = new ArrayList<>();
+
+    LogQueryTrialTest() {
+        while (generator.hasNext()) lines.add(generator.next());
+    }
+
+    @Test
+    void recordedAnswersMatchTheGeneratedLines() {
+        assertThat(lines.stream().mapToInt(String::length).average().orElseThrow()).isBetween(260.0, 280.0);
+        assertThat(countBy(event -> event.path("trace_id").asString())).hasSize(1_000);
+        assertThat(generator.countByStatus()).isEqualTo(countBy(event -> event.path("status").asString()));
+        assertThat(generator.countByBucket()).isEqualTo(countBy(LogQueryTrialTest::bucket));
+        assertThat(generator.keywordCount())
+                .isPositive()
+                .isEqualTo(lines.stream().filter(line -> line.contains(GeneratedEvents.KEYWORD)).count());
+    }
+
+    @Test
+    void everyCheckRejectsAWrongAnswer() {
+        JsonNode wrong = JSON.readTree("{\"events\":[{\"_raw\":\"other\"}],\"rows\":[[200,1]]}");
+        assertThat(LogQueryTrial.all(generator))
+                .hasSize(6)
+                .noneMatch(trial -> trial.rounds().apply(0).isCorrect().test(wrong));
+    }
+
+    @Test
+    void percentileIsExactInSmallGroupsAndHasARankToleranceInLargeGroups() {
+        assertThat(LogQueryTrial.isP95(1.9, new int[] {1, 0, 1})).isTrue();
+        assertThat(LogQueryTrial.isP95(2, new int[] {1, 0, 1})).isFalse();
+
+        int[] uniform = new int[100];
+        Arrays.fill(uniform, 200);
+        assertThat(LogQueryTrial.isP95(95, uniform)).isTrue();
+        assertThat(LogQueryTrial.isP95(97, uniform)).isFalse();
+    }
+
+    private Map<String, Long> countBy(Function<JsonNode, String> key) {
+        return lines.stream().map(JSON::readTree).collect(Collectors.groupingBy(key, Collectors.counting()));
+    }
+
+    private static String bucket(JsonNode event) {
+        long seconds = Instant.parse(event.path("timestamp").asString()).getEpochSecond();
+        return Instant.ofEpochSecond(seconds - seconds % (60L * GeneratedEvents.BUCKET_MINUTES)).toString();
+    }
+}
