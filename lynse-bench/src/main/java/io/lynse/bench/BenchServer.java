@@ -58,19 +58,27 @@ final class BenchServer implements AutoCloseable {
                         .formatted(port, compression));
         Path output = directory.resolve("node.log");
         var builder =
-                new ProcessBuilder(launcher.toString(), "server", "--config", "node.yaml", "--disable-internal-rpc")
+                new ProcessBuilder(
+                                launcher.toString(),
+                                "server",
+                                "--config",
+                                "node.yaml",
+                                "--disable-internal-rpc")
                         .directory(directory.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile());
         // A variable would override the file, and could point the node at a real data directory.
-        builder.environment().keySet().removeIf(name -> name.matches("(LYNSE|LYNXDB)_(?!JAVA_OPTS$).*"));
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.matches("(LYNSE|LYNXDB)_(?!JAVA_OPTS$).*"));
         return new BenchServer(builder.start(), port, output);
     }
 
     void awaitReady() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!isReady()) {
-            if (!process.isAlive() || System.nanoTime() > deadline) throw failure("the node did not start");
+            if (!process.isAlive() || System.nanoTime() > deadline)
+                throw failure("the node did not start");
             Thread.sleep(POLL_INTERVAL);
         }
     }
@@ -94,8 +102,13 @@ final class BenchServer implements AutoCloseable {
     /** Returns the {@code data} of the response. */
     JsonNode query(String query) throws IOException {
         HttpURLConnection call = open("/api/v1/query");
-        String response = post(call, "application/json", JsonMapper.shared().writeValueAsBytes(Map.of("q", query)));
-        if (call.getResponseCode() != 200) throw failure("the query '" + query + "' failed: " + response);
+        String response =
+                post(
+                        call,
+                        "application/json",
+                        JsonMapper.shared().writeValueAsBytes(Map.of("q", query)));
+        if (call.getResponseCode() != 200)
+            throw failure("the query '" + query + "' failed: " + response);
         return JsonMapper.shared().readTree(response).path("data");
     }
 
@@ -113,7 +126,8 @@ final class BenchServer implements AutoCloseable {
     void shutDown() throws IOException, InterruptedException {
         if (!process.isAlive()) throw failure("the node exited");
         process.destroy();
-        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) throw failure("the node did not stop");
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            throw failure("the node did not stop");
     }
 
     @Override
@@ -123,9 +137,12 @@ final class BenchServer implements AutoCloseable {
 
     /** Returns an exception with the end of the node's log, which is deleted with the directory. */
     BenchFailedException failure(String what) throws IOException {
-        List<String> lines = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
-        List<String> last = lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
-        return new BenchFailedException(what + "\nThe node's log ends with:\n" + String.join("\n", last));
+        List<String> lines =
+                new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
+        List<String> last =
+                lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size());
+        return new BenchFailedException(
+                what + "\nThe node's log ends with:\n" + String.join("\n", last));
     }
 
     private boolean isReady() {
@@ -137,18 +154,24 @@ final class BenchServer implements AutoCloseable {
     }
 
     private HttpURLConnection open(String path) throws IOException {
-        var call = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection(Proxy.NO_PROXY);
+        var call =
+                (HttpURLConnection)
+                        URI.create("http://127.0.0.1:" + port + path)
+                                .toURL()
+                                .openConnection(Proxy.NO_PROXY);
         call.setReadTimeout((int) TIMEOUT.toMillis());
         return call;
     }
 
-    private static String post(HttpURLConnection call, String type, byte[] body) throws IOException {
+    private static String post(HttpURLConnection call, String type, byte[] body)
+            throws IOException {
         call.setRequestProperty("Content-Type", type);
         call.setDoOutput(true);
         try (OutputStream out = call.getOutputStream()) {
             out.write(body);
         }
-        try (InputStream in = call.getResponseCode() < 400 ? call.getInputStream() : call.getErrorStream()) {
+        try (InputStream in =
+                call.getResponseCode() < 400 ? call.getInputStream() : call.getErrorStream()) {
             return in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

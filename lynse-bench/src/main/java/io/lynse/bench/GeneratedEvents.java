@@ -31,13 +31,30 @@ final class GeneratedEvents {
     private static final int USERS = 50_000;
     private static final int TRACE_SAMPLES = 1_000;
 
-    private static final List<String> HOSTS = IntStream.range(10, 50).mapToObj(n -> "web-" + n).toList();
+    private static final List<String> HOSTS =
+            IntStream.range(10, 50).mapToObj(n -> "web-" + n).toList();
     private static final List<String> SERVICES =
-            List.of("catalog", "checkout", "accounts", "payments", "shipping", "search", "reviews", "billing", "inventory", "sessions");
-    private static final List<String> METHODS = List.of("GET", "GET", "GET", "GET", "POST", "POST", "PUT", "DELETE");
+            List.of(
+                    "catalog",
+                    "checkout",
+                    "accounts",
+                    "payments",
+                    "shipping",
+                    "search",
+                    "reviews",
+                    "billing",
+                    "inventory",
+                    "sessions");
+    private static final List<String> METHODS =
+            List.of("GET", "GET", "GET", "GET", "POST", "POST", "PUT", "DELETE");
     private static final List<String> PATHS =
             IntStream.range(0, 300)
-                    .mapToObj(n -> "/api/v1/" + SERVICES.get(n % SERVICES.size()) + "/items/" + (100 + n))
+                    .mapToObj(
+                            n ->
+                                    "/api/v1/"
+                                            + SERVICES.get(n % SERVICES.size())
+                                            + "/items/"
+                                            + (100 + n))
                     .toList();
 
     private record StatusKind(int percent, int status, String level, String message) {}
@@ -51,7 +68,8 @@ final class GeneratedEvents {
                     new StatusKind(2, 401, "warn", "access token is missing or expired"),
                     new StatusKind(4, 404, "warn", "requested resource was not found"),
                     new StatusKind(2, 500, "error", "database connection was refused"),
-                    new StatusKind(1, 504, "error", "upstream " + KEYWORD + " while reading response"));
+                    new StatusKind(
+                            1, 504, "error", "upstream " + KEYWORD + " while reading response"));
 
     /** An event that a lookup by trace id must return. */
     record TraceSample(String traceId, String line) {}
@@ -79,13 +97,20 @@ final class GeneratedEvents {
 
     /** Returns the next event, in ASCII and without a line end. */
     String next() {
-        long millis = START_MILLIS + (generated * SPAN_MILLIS + random.nextLong(SPAN_MILLIS)) / total;
+        long millis =
+                START_MILLIS + (generated * SPAN_MILLIS + random.nextLong(SPAN_MILLIS)) / total;
         StatusKind kind = nextStatus();
         double uniform = random.nextDouble();
         int path = (int) (uniform * uniform * PATHS.size()); // a few paths get much of the traffic
-        int duration = (int) Math.min(DURATION_MILLIS_MAX, Math.exp(3 + path % 7 * 0.2 + random.nextGaussian()));
+        int duration =
+                (int)
+                        Math.min(
+                                DURATION_MILLIS_MAX,
+                                Math.exp(3 + path % 7 * 0.2 + random.nextGaussian()));
         // Two consecutive outputs of this generator never repeat within its period.
-        String traceId = HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
+        String traceId =
+                HexFormat.of().toHexDigits(random.nextLong())
+                        + HexFormat.of().toHexDigits(random.nextLong());
         String line =
                 ("{\"timestamp\":\"" + TIME.format(Instant.ofEpochMilli(millis)))
                         + ("\",\"level\":\"" + kind.level())
@@ -100,7 +125,9 @@ final class GeneratedEvents {
                         + ("\",\"message\":\"" + kind.message() + "\"}");
         countByStatus.merge(String.valueOf(kind.status()), 1L, Long::sum);
         countByBucket.merge(millis - millis % BUCKET_MILLIS, 1L, Long::sum);
-        durationHistogramByPath.computeIfAbsent(PATHS.get(path), _ -> new int[DURATION_MILLIS_MAX + 1])[duration]++;
+        durationHistogramByPath
+                .computeIfAbsent(PATHS.get(path), _ -> new int[DURATION_MILLIS_MAX + 1])[
+                duration]++;
         if (generated++ % Math.ceilDiv(total, TRACE_SAMPLES) == 0) {
             traces.add(new TraceSample(traceId, line));
         }
@@ -123,7 +150,8 @@ final class GeneratedEvents {
     /** Returns the counts by the start of each time bucket, in RFC 3339. */
     Map<String, Long> countByBucket() {
         var counts = new HashMap<String, Long>();
-        countByBucket.forEach((millis, count) -> counts.put(Instant.ofEpochMilli(millis).toString(), count));
+        countByBucket.forEach(
+                (millis, count) -> counts.put(Instant.ofEpochMilli(millis).toString(), count));
         return counts;
     }
 

@@ -31,13 +31,24 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
     static List<LogQueryTrial> all(GeneratedEvents events) {
         List<TraceSample> traces = events.traces();
         return List.of(
-                new LogQueryTrial("trace_field_ms", "find one trace id, as trace_id=X", round -> lookup("trace_id=", traces, 2 * round)),
-                new LogQueryTrial("trace_word_ms", "find one trace id, as a bare word", round -> lookup("", traces, 2 * round + 1)),
-                repeated("keyword_count_ms", "count a keyword", count(GeneratedEvents.KEYWORD, events.keywordCount())),
+                new LogQueryTrial(
+                        "trace_field_ms",
+                        "find one trace id, as trace_id=X",
+                        round -> lookup("trace_id=", traces, 2 * round)),
+                new LogQueryTrial(
+                        "trace_word_ms",
+                        "find one trace id, as a bare word",
+                        round -> lookup("", traces, 2 * round + 1)),
+                repeated(
+                        "keyword_count_ms",
+                        "count a keyword",
+                        count(GeneratedEvents.KEYWORD, events.keywordCount())),
                 repeated(
                         "count_by_status_ms",
                         "count by status",
-                        new CheckedQuery("* | stats count by status", data -> hasCounts(data, events.countByStatus()))),
+                        new CheckedQuery(
+                                "* | stats count by status",
+                                data -> hasCounts(data, events.countByStatus()))),
                 repeated(
                         "timechart_ms",
                         "timechart",
@@ -55,10 +66,14 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
     static CheckedQuery count(String search, long expected) {
         return new CheckedQuery(
                 search + " | stats count",
-                data -> data.path("rows").size() == 1 && data.path("rows").path(0).path(0).asLong(-1) == expected);
+                data ->
+                        data.path("rows").size() == 1
+                                && data.path("rows").path(0).path(0).asLong(-1) == expected);
     }
 
-    /** Returns whether the value is the 95th percentile of a histogram, within the API's tolerance. */
+    /**
+     * Returns whether the value is the 95th percentile of a histogram, within the API's tolerance.
+     */
     static boolean isP95(double value, int[] histogram) {
         long count = Arrays.stream(histogram).asLongStream().sum();
         double tolerance = count <= EXACT_VALUES_MAX ? 0 : RANK_ERROR_MAX;
@@ -77,12 +92,17 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
                 prefix + trace.traceId(),
                 data ->
                         data.path("events").size() == 1
-                                && data.path("events").path(0).path("_raw").asString("").equals(trace.line()));
+                                && data.path("events")
+                                        .path(0)
+                                        .path("_raw")
+                                        .asString("")
+                                        .equals(trace.line()));
     }
 
     private static boolean hasCounts(JsonNode data, Map<String, Long> expected) {
         var counts = new HashMap<String, Long>();
-        for (JsonNode row : data.path("rows")) counts.put(row.path(0).asString(""), row.path(1).asLong(-1));
+        for (JsonNode row : data.path("rows"))
+            counts.put(row.path(0).asString(""), row.path(1).asLong(-1));
         return data.path("rows").size() == expected.size() && counts.equals(expected);
     }
 

@@ -33,8 +33,8 @@ import java.util.concurrent.atomic.AtomicInteger;
         name = "logs",
         description =
                 "Starts one node without a result cache, loads generated JSON events, and measures"
-                        + " ingest, disk, memory and six queries. Verifies every answer. The last line of the"
-                        + " output is one JSON object; docs/benchmarks.md explains its keys.",
+                    + " ingest, disk, memory and six queries. Verifies every answer. The last line"
+                    + " of the output is one JSON object; docs/benchmarks.md explains its keys.",
         sortOptions = false)
 final class LogsBenchCommand implements Callable<Integer> {
 
@@ -49,20 +49,32 @@ final class LogsBenchCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    @Option(names = "--events", paramLabel = "N", defaultValue = "1000000", description = "number of events, default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--events",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description = "number of events, default ${DEFAULT-VALUE}")
     private int events;
 
-    @Option(names = "--compression", paramLabel = "CODEC", description = "lz4 or zstd, default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--compression",
+            paramLabel = "CODEC",
+            description = "lz4 or zstd, default ${DEFAULT-VALUE}")
     private String compression = "lz4";
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "21", description = "measured runs of each query, default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "21",
+            description = "measured runs of each query, default ${DEFAULT-VALUE}")
     private int rounds;
 
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
             description =
-                    "directory for temporary files, on the disk to be measured; default: the system's temporary directory")
+                    "directory for temporary files, on the disk to be measured; default: the"
+                        + " system's temporary directory")
     private @Nullable Path scratch;
 
     @Option(names = "--json", description = "print only the JSON object")
@@ -81,23 +93,29 @@ final class LogsBenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (events < 1 || rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "--events and --rounds must be at least 1");
+            throw new ParameterException(
+                    spec.commandLine(), "--events and --rounds must be at least 1");
         }
         if (!compression.matches("lz4|zstd")) {
             throw new ParameterException(spec.commandLine(), "--compression must be lz4 or zstd");
         }
         String home = System.getProperty("lynse.home");
-        if (home == null) throw new BenchFailedException("start this benchmark with bin/lynse bench logs");
+        if (home == null)
+            throw new BenchFailedException("start this benchmark with bin/lynse bench logs");
         Path directory =
                 scratch == null
                         ? Files.createTempDirectory("lynse-bench-")
-                        : Files.createTempDirectory(Files.createDirectories(scratch), "lynse-bench-");
+                        : Files.createTempDirectory(
+                                Files.createDirectories(scratch), "lynse-bench-");
         // The hook also runs on Ctrl-C and SIGTERM.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(directory), "bench-cleanup"));
         if (Files.getFileStore(directory).getUsableSpace() < events * SCRATCH_BYTES_PER_EVENT) {
             throw new BenchFailedException(
                     "%d events need %.0f MB in %s. Choose another disk with --scratch."
-                            .formatted(events, events * SCRATCH_BYTES_PER_EVENT / MB, directory.getParent()));
+                            .formatted(
+                                    events,
+                                    events * SCRATCH_BYTES_PER_EVENT / MB,
+                                    directory.getParent()));
         }
         measure(Path.of(home, "bin/lynse"), directory);
         if (!json) System.out.println("\n" + table);
@@ -120,15 +138,30 @@ final class LogsBenchCommand implements Callable<Integer> {
             server.awaitReady();
             try {
                 printProgress("ingesting");
-                report("ingest_events_per_s", events / ingestSeconds(server, input), 0, "events per second, until searchable");
+                report(
+                        "ingest_events_per_s",
+                        events / ingestSeconds(server, input),
+                        0,
+                        "events per second, until searchable");
                 for (LogQueryTrial trial : LogQueryTrial.all(generated)) {
                     printProgress(trial.description());
-                    report(trial.key(), medianMillis(server, trial), 2, "ms, median: " + trial.description());
+                    report(
+                            trial.key(),
+                            medianMillis(server, trial),
+                            2,
+                            "ms, median: " + trial.description());
                 }
             } catch (IOException failure) {
                 throw server.failure("a request failed: " + failure);
             }
-            server.peakResidentBytes().ifPresent(bytes -> report("peak_rss_mb", bytes / MB, 0, "MB of peak resident memory of the node"));
+            server.peakResidentBytes()
+                    .ifPresent(
+                            bytes ->
+                                    report(
+                                            "peak_rss_mb",
+                                            bytes / MB,
+                                            0,
+                                            "MB of peak resident memory of the node"));
             printProgress("stopping the node, which writes a checkpoint");
             server.shutDown();
         }
@@ -138,18 +171,22 @@ final class LogsBenchCommand implements Callable<Integer> {
         report("wal_mb", walBytes / MB, 1, "MB of write-ahead log after a checkpoint");
     }
 
-    private double ingestSeconds(BenchServer server, EventBatchFile input) throws IOException, InterruptedException {
+    private double ingestSeconds(BenchServer server, EventBatchFile input)
+            throws IOException, InterruptedException {
         var next = new AtomicInteger();
         Callable<Boolean> connection =
                 () -> {
-                    for (int i = next.getAndIncrement(); i < input.batches(); i = next.getAndIncrement()) {
+                    for (int i = next.getAndIncrement();
+                            i < input.batches();
+                            i = next.getAndIncrement()) {
                         server.ingest(input.read(i), "batch-" + i);
                     }
                     return true;
                 };
         long startNanos = System.nanoTime();
         try (var threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-            for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(CONNECTIONS, connection))) {
+            for (Future<Boolean> done :
+                    threads.invokeAll(Collections.nCopies(CONNECTIONS, connection))) {
                 done.get();
             }
         } catch (ExecutionException failure) {
@@ -169,19 +206,22 @@ final class LogsBenchCommand implements Callable<Integer> {
         return samples.median();
     }
 
-    private static double verifiedMillis(BenchServer server, CheckedQuery query) throws IOException {
+    private static double verifiedMillis(BenchServer server, CheckedQuery query)
+            throws IOException {
         long startNanos = System.nanoTime();
         JsonNode data = server.query(query.text());
         double millis = (System.nanoTime() - startNanos) / 1e6;
         if (!query.isCorrect().test(data)) {
-            throw new BenchFailedException("wrong answer to '%s': %.1000s".formatted(query.text(), data));
+            throw new BenchFailedException(
+                    "wrong answer to '%s': %.1000s".formatted(query.text(), data));
         }
         return millis;
     }
 
     private void report(String key, double value, int decimals, String description) {
         results.put(key, BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP));
-        table.append(String.format(Locale.ROOT, "%,14." + decimals + "f  %s%n", value, description));
+        table.append(
+                String.format(Locale.ROOT, "%,14." + decimals + "f  %s%n", value, description));
     }
 
     private void printProgress(String step) {

@@ -28,13 +28,18 @@ class LogQueryTrialTest {
 
     @Test
     void recordedAnswersMatchTheGeneratedLines() {
-        assertThat(lines.stream().mapToInt(String::length).average().orElseThrow()).isBetween(260.0, 280.0);
+        assertThat(lines.stream().mapToInt(String::length).average().orElseThrow())
+                .isBetween(260.0, 280.0);
         assertThat(countBy(event -> event.path("trace_id").asString())).hasSize(1_000);
-        assertThat(generator.countByStatus()).isEqualTo(countBy(event -> event.path("status").asString()));
+        assertThat(generator.countByStatus())
+                .isEqualTo(countBy(event -> event.path("status").asString()));
         assertThat(generator.countByBucket()).isEqualTo(countBy(LogQueryTrialTest::bucket));
         assertThat(generator.keywordCount())
                 .isPositive()
-                .isEqualTo(lines.stream().filter(line -> line.contains(GeneratedEvents.KEYWORD)).count());
+                .isEqualTo(
+                        lines.stream()
+                                .filter(line -> line.contains(GeneratedEvents.KEYWORD))
+                                .count());
     }
 
     @Test
@@ -57,11 +62,14 @@ class LogQueryTrialTest {
     }
 
     private Map<String, Long> countBy(Function<JsonNode, String> key) {
-        return lines.stream().map(JSON::readTree).collect(Collectors.groupingBy(key, Collectors.counting()));
+        return lines.stream()
+                .map(JSON::readTree)
+                .collect(Collectors.groupingBy(key, Collectors.counting()));
     }
 
     private static String bucket(JsonNode event) {
         long seconds = Instant.parse(event.path("timestamp").asString()).getEpochSecond();
-        return Instant.ofEpochSecond(seconds - seconds % (60L * GeneratedEvents.BUCKET_MINUTES)).toString();
+        return Instant.ofEpochSecond(seconds - seconds % (60L * GeneratedEvents.BUCKET_MINUTES))
+                .toString();
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
             "Runs benchmarks on this machine. lynse bench engine measures storage and search on one"
                     + " node, without a network.",
             "lynse bench logs measures log ingest and queries on one node, through HTTP. Add --help"
-                + " to either for its options."
+                    + " to either for its options."
         })
 final class BenchCommand implements Callable<Integer> {
 

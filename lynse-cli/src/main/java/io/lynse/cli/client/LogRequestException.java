@@ -75,7 +75,7 @@ public final class LogRequestException extends RuntimeException {
         String format =
                 untrusted
                         ? "TLS certificate verification failed for %s (%s). Check the JVM trust"
-                              + " store."
+                                + " store."
                         : "the connection to %s failed (%s)";
         return new LogRequestException(
                 format.formatted(server, TerminalText.escape(reason)),

@@ -26,7 +26,7 @@ final class QueryText {
             throw new ParameterException(
                     command,
                     "the query has characters that the current locale cannot decode. Set"
-                        + " LC_ALL=C.UTF-8.");
+                            + " LC_ALL=C.UTF-8.");
         }
     }
 
