@@ -6,6 +6,7 @@ import io.lynse.http.tls.TlsSettings;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
@@ -209,6 +210,8 @@ public final class ServeOptions {
     @Env("LYNSE_AUDIT_LOG")
     private boolean auditLog = true;
 
+    @Mixin private final StreamOptions streams = new StreamOptions();
+
     @Option(names = "--disable-internal-rpc", description = "do not listen for gRPC")
     @Env("LYNSE_DISABLE_INTERNAL_RPC")
     private boolean disableInternalRpc;
@@ -315,6 +318,7 @@ public final class ServeOptions {
             throw new SettingsException(
                     "--request-timeout-secs must be above 0: " + requestTimeoutSecs);
         }
+        streams.springProperties();
         tls();
     }
 
@@ -354,6 +358,7 @@ public final class ServeOptions {
         properties.put("lynse.http.max-collection-vectors", maxCollectionVectors);
         properties.put("lynse.http.max-collection-vector-bytes", maxCollectionVectorBytes);
         properties.put("lynse.http.audit-log", auditLog);
+        properties.putAll(streams.springProperties());
         return properties;
     }
 

@@ -3,12 +3,16 @@ package io.lynse.http.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.model.ProductVersion;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.util.unit.DataSize;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -60,6 +65,67 @@ class ServeCommandTest {
         } finally {
             System.setErr(before);
         }
+    }
+
+    @Test
+    void streamFlagsAndVariablesBecomeTheLogSettings() {
+        Run run =
+                run(
+                        List.of(
+                                "--retention=1d12h",
+                                "--storage-compression=ZSTD",
+                                "--storage-flush-threshold=1.5mb",
+                                "--ingest-otlp-http-listen=:4318",
+                                "--cluster-partition-count=10"),
+                        Map.of(
+                                "LYNSE_RETENTION",
+                                "1h",
+                                "LYNSE_STORAGE_CACHE_MAX_BYTES",
+                                "0",
+                                "LYNSE_QUERY_MAX_CONCURRENT",
+                                "3",
+                                "LYNSE_INGEST_ES_COMPAT_ADVERTISED_VERSION",
+                                "9.0.0"));
+        assertThat(logSettings(run.command().properties))
+                .isEqualTo(
+                        new LogApiSettings(
+                                Duration.ofHours(36),
+                                "zstd",
+                                DataSize.ofKilobytes(1536),
+                                DataSize.ofBytes(0),
+                                3,
+                                10,
+                                "9.0.0",
+                                "0.0.0.0:4318"));
+    }
+
+    @Test
+    void streamFlagsHaveTheDefaultsOfTheLogSettings() {
+        assertThat(logSettings(run(List.of(), Map.of()).command().properties))
+                .isEqualTo(logSettings(Map.of()));
+    }
+
+    @Test
+    void invalidStreamFlagIsNamed() {
+        for (String flag :
+                List.of(
+                        "--retention=30",
+                        "--storage-compression=gzip",
+                        "--storage-flush-threshold=0",
+                        "--storage-cache-max-bytes=big",
+                        "--query-max-concurrent=0",
+                        "--cluster-partition-count=65537",
+                        "--ingest-otlp-http-listen=4318",
+                        "--ingest-otlp-http-listen=localhost:70000")) {
+            Run run = run(List.of(flag), Map.of());
+            assertThat(run.code()).as(flag).isEqualTo(2);
+            assertThat(run.error()).contains(flag.substring(0, flag.indexOf('=')));
+        }
+    }
+
+    private static LogApiSettings logSettings(Map<String, Object> properties) {
+        return new Binder(new MapConfigurationPropertySource(properties))
+                .bindOrCreate("lynse.logs", LogApiSettings.class);
     }
 
     @Test

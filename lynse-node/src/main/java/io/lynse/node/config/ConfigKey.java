@@ -1,5 +1,7 @@
 package io.lynse.node.config;
 
+import io.lynse.http.text.Quantities;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -27,27 +29,27 @@ enum ConfigKey {
     GROUPS("cluster.groups", Use.NODE, ValueSyntax.between(1, 100)),
     ZONE("cluster.zone", Use.NODE, ValueSyntax::name),
     REPLICATION_FACTOR("cluster.replication_factor", Use.NODE, ValueSyntax.between(1, 9)),
-    PARTITION_COUNT("cluster.partition_count", Use.NONE, ValueSyntax.between(1, 65_536)),
-    RETENTION("retention", Use.NONE, ValueSyntax::duration),
+    PARTITION_COUNT("cluster.partition_count", Use.FLAG, ValueSyntax.between(1, 65_536)),
+    RETENTION("retention", Use.FLAG, Quantities::duration),
     S3_BUCKET("storage.s3_bucket", Use.NONE),
     S3_REGION("storage.s3_region", Use.NONE),
     S3_PREFIX("storage.s3_prefix", Use.NONE),
     S3_ENDPOINT("storage.s3_endpoint", Use.NONE, ValueSyntax::httpUrl),
     S3_FORCE_PATH_STYLE(
             "storage.s3_force_path_style", Use.NONE, ValueSyntax.oneOf("true", "false")),
-    COMPRESSION("storage.compression", Use.NONE, ValueSyntax.oneOf("lz4", "zstd")),
-    FLUSH_THRESHOLD("storage.flush_threshold", Use.NONE, ValueSyntax::bytes),
-    CACHE_MAX_BYTES("storage.cache_max_bytes", Use.NONE, ValueSyntax::bytes),
-    SEGMENT_CACHE_SIZE("storage.segment_cache_size", Use.NONE, ValueSyntax::bytes),
-    MAX_CONCURRENT("query.max_concurrent", Use.NONE, ValueSyntax.between(1, 1_000_000)),
-    ES_VERSION("ingest.es_compat.advertised_version", Use.NONE),
-    OTLP_LISTEN("ingest.otlp.http_listen", Use.NONE, HostPort::parseListen);
+    COMPRESSION("storage.compression", Use.FLAG, ValueSyntax.oneOf("lz4", "zstd")),
+    FLUSH_THRESHOLD("storage.flush_threshold", Use.FLAG, Quantities::positiveBytes),
+    CACHE_MAX_BYTES("storage.cache_max_bytes", Use.FLAG, Quantities::bytes),
+    SEGMENT_CACHE_SIZE("storage.segment_cache_size", Use.NONE, Quantities::bytes),
+    MAX_CONCURRENT("query.max_concurrent", Use.FLAG, ValueSyntax.between(1, 1_000_000)),
+    ES_VERSION("ingest.es_compat.advertised_version", Use.FLAG),
+    OTLP_LISTEN("ingest.otlp.http_listen", Use.FLAG, ValueSyntax::listenOrOff);
 
     /** What the node does with a key's value. */
     enum Use {
         /** {@link NodeConfig} interprets the value. */
         NODE,
-        /** The value is the default of the flag with the same name. */
+        /** The value is the default of the flag whose name is the path of the key. */
         FLAG,
         /** The value is only validated, because its feature does not exist yet. */
         NONE

@@ -85,7 +85,7 @@ public record NodeConfig(
         var unused = new ArrayList<String>();
         values.forEach(
                 (key, text) -> {
-                    if (key.use == ConfigKey.Use.FLAG) flags.put(key.path, text);
+                    if (key.use == ConfigKey.Use.FLAG) flags.put(key.path.replace('.', '_'), text);
                     if (key.use == ConfigKey.Use.NONE) unused.add(key.path);
                 });
         HostPort listen = HostPort.parseListen(values.getOrDefault(ConfigKey.LISTEN, LISTEN));
@@ -101,8 +101,7 @@ public record NodeConfig(
         var warnings = new ArrayList<>(file.warnings());
         if (!unused.isEmpty()) {
             warnings.add(
-                    "these keys have no effect yet, because this version has no log storage and no"
-                            + " S3 support: "
+                    "these keys have no effect yet, because this version has no S3 support: "
                             + String.join(", ", unused));
         }
         boolean clustered =

@@ -3,19 +3,13 @@ package io.lynse.node.config;
 import io.lynse.http.text.Spelling;
 import io.lynse.model.cluster.HostRole;
 
-import java.math.BigDecimal;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Parses configuration values. An invalid value causes an {@link IllegalArgumentException} whose
@@ -23,56 +17,7 @@ import java.util.regex.Pattern;
  */
 final class ValueSyntax {
 
-    private static final Pattern SIZE =
-            Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?(?:([kmgt])(?:i?b)?|b)?");
-    private static final Pattern DURATION_PART =
-            Pattern.compile("\\G(\\d{1,9}(?:\\.\\d{1,9})?)(ms|[smhdw])");
-    private static final Map<String, Long> UNIT_MILLIS =
-            Map.of(
-                    "ms",
-                    1L,
-                    "s",
-                    1_000L,
-                    "m",
-                    60_000L,
-                    "h",
-                    3_600_000L,
-                    "d",
-                    86_400_000L,
-                    "w",
-                    604_800_000L);
-
     private ValueSyntax() {}
-
-    /** Parses a size such as {@code 512mb}. Units are powers of 1,024. */
-    static long bytes(String text) {
-        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
-        if (!size.matches()) throw invalid(text, "a size, such as 512mb or 4gb");
-        int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
-        var bytes =
-                new BigDecimal(size.group(1))
-                        .multiply(BigDecimal.valueOf(1L << shift))
-                        .toBigInteger();
-        if (bytes.bitLength() >= Long.SIZE) throw invalid(text, "a size below 2^63 bytes");
-        return bytes.longValue();
-    }
-
-    /** Parses a duration such as {@code 30d} or {@code 1h30m}. */
-    static Duration duration(String text) {
-        Matcher part = DURATION_PART.matcher(text);
-        Duration total = Duration.ZERO;
-        int end = 0;
-        while (part.find()) {
-            long unit = Objects.requireNonNull(UNIT_MILLIS.get(part.group(2)));
-            total = total.plusMillis(Math.round(Double.parseDouble(part.group(1)) * unit));
-            end = part.end();
-        }
-        if (end < text.length() || !total.isPositive()) {
-            throw invalid(
-                    text, "a positive duration with a unit (ms, s, m, h, d or w), such as 30d");
-        }
-        return total;
-    }
 
     static void name(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,127}")) {
@@ -80,6 +25,10 @@ final class ValueSyntax {
                     text,
                     "up to 128 letters, digits, '.', '_' and '-', starting with a letter or digit");
         }
+    }
+
+    static void listenOrOff(String text) {
+        if (!text.equals("off")) HostPort.parseListen(text);
     }
 
     static void httpUrl(String text) {

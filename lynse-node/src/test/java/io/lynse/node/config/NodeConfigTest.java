@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.http.app.SettingsException;
+import io.lynse.http.text.Quantities;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
 
@@ -114,7 +115,17 @@ class NodeConfigTest {
                                 "data_dir",
                                 "/var/lib/lynxdb",
                                 "log_level",
-                                "info"));
+                                "info",
+                                "retention",
+                                "30d",
+                                "storage_compression",
+                                "lz4",
+                                "storage_flush_threshold",
+                                "512mb",
+                                "storage_cache_max_bytes",
+                                "4gb",
+                                "query_max_concurrent",
+                                "20"));
         var seeds =
                 List.of(
                         "node-1.example.com:9400",
@@ -127,7 +138,8 @@ class NodeConfigTest {
         assertThat(config.warnings())
                 .singleElement()
                 .asString()
-                .contains("retention", "storage.s3_bucket", "query.max_concurrent");
+                .contains("storage.s3_bucket")
+                .doesNotContain("retention", "query.max_concurrent");
     }
 
     @ParameterizedTest
@@ -233,13 +245,13 @@ class NodeConfigTest {
     @ParameterizedTest
     @CsvSource({"512mb, 536870912", "4GB, 4294967296", "1.5 KiB, 1536", "100, 100"})
     void sizesArePowersOf1024(String text, long bytes) {
-        assertThat(ValueSyntax.bytes(text)).isEqualTo(bytes);
+        assertThat(Quantities.bytes(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @CsvSource({"5s, PT5S", "30d, P30D", "1h30m, PT90M", "250ms, PT0.25S"})
     void durationsHaveUnits(String text, Duration duration) {
-        assertThat(ValueSyntax.duration(text)).isEqualTo(duration);
+        assertThat(Quantities.duration(text)).isEqualTo(duration);
     }
 
     private static NodeConfig parse(String yaml, Map<String, String> environment) {
