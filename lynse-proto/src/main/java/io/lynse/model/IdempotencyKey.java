@@ -20,6 +20,9 @@ public record IdempotencyKey(String text) {
     public static final String HEADER = "Idempotency-Key";
     public static final int LENGTH_MAX = 255;
 
+    /** No collection has this id. */
+    private static final long STREAMS_SCOPE = 0;
+
     /**
      * Validates the key.
      *
@@ -41,8 +44,17 @@ public record IdempotencyKey(String text) {
      * @param part distinguishes the entries of the request; empty if there is only one
      */
     public byte[] writeId(CollectionId collection, String part) {
+        return writeId(collection.value(), part);
+    }
+
+    /** Like {@link #writeId}, for log events. All streams share one scope. */
+    public byte[] streamWriteId(String part) {
+        return writeId(STREAMS_SCOPE, part);
+    }
+
+    private byte[] writeId(long scope, String part) {
         MessageDigest hash = RequestDigest.sha256();
-        hash.update(ByteBuffer.allocate(Long.BYTES).putLong(0, collection.value()));
+        hash.update(ByteBuffer.allocate(Long.BYTES).putLong(0, scope));
         hash.update(text.getBytes(StandardCharsets.US_ASCII));
         hash.update((byte) 0); // terminates the key, which cannot contain this byte
         hash.update(part.getBytes(StandardCharsets.UTF_8));

@@ -62,12 +62,12 @@ public class EqualNodes {
     }
 
     @Bean
-    HostStatusController hostStatusController(
+    HostStatusJson hostStatusJson(
             HostMonitor monitor,
             MetadataAuthority authority,
             ClusterHealth health,
             LeaseElector lease) {
-        return new HostStatusController(monitor, authority, health, lease);
+        return new HostStatusJson(monitor, authority, health, lease);
     }
 
     @Bean

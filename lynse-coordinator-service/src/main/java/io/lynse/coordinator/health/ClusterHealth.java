@@ -24,8 +24,14 @@ public final class ClusterHealth {
     private final Map<ShardGroupId, GroupStatus> groups = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Lsn> committed = new ConcurrentHashMap<>();
+    private final Map<String, Integer> formatLevels = new ConcurrentHashMap<>();
+    private volatile boolean hasStreams;
 
     public void put(NodeStatus status) {
+        NodeReport report = status.report();
+        // The member at a wiped node's address still shows which version runs there.
+        if (report != null) formatLevels.put(status.member().uri(), report.formatLevel());
+        if (report != null && report.hasStreams() && status.isHealthy()) hasStreams = true;
         nodes.put(status.member().uri(), status);
     }
 
@@ -57,6 +63,17 @@ public final class ClusterHealth {
     /** Discards the status of every member whose URI matches. */
     void removeNodesIf(Predicate<String> uris) {
         nodes.keySet().removeIf(uris);
+        formatLevels.keySet().removeIf(uris);
+    }
+
+    /** Returns the format level in a member's last report, even if it is down, or empty if it has never reported. */
+    public Optional<Integer> formatLevel(String uri) {
+        return Optional.ofNullable(formatLevels.get(uri));
+    }
+
+    /** Returns whether any member has ever reported a log stream. */
+    public boolean hasStreams() {
+        return hasStreams;
     }
 
     /** Returns the node's status, or empty before its first probe. */

@@ -86,6 +86,7 @@ final class GroupReads {
         Epoch startEpoch = image.group(id).epoch();
         Deadline readDeadline = deadline.atMost(timeouts.reads());
         Deadline promotionDeadline = deadline.atMost(timeouts.promotion());
+        boolean hasFailed = false;
         while (true) {
             ShardGroupImage group = image.group(id);
             Duration timeout =
@@ -104,6 +105,7 @@ final class GroupReads {
                             member,
                             new ReadFence(id, epoch, required),
                             timeout,
+                            attemptTimeout.longRunning(),
                             deadline,
                             attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
@@ -127,6 +129,7 @@ final class GroupReads {
                             member,
                             new ReadFence(id, epoch, ReadConsistency.UNCONFIRMED),
                             timeout,
+                            attemptTimeout.longRunning(),
                             deadline,
                             attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
@@ -145,6 +148,12 @@ final class GroupReads {
                 }
             }
             request.recordFailure(failure);
+            if (attemptTimeout.longRunning() && !hasFailed) {
+                // The first attempt may have run for minutes, so the wait for a failover starts here.
+                readDeadline = deadline.atMost(timeouts.reads());
+                promotionDeadline = deadline.atMost(timeouts.promotion());
+            }
+            hasFailed = true;
             attempts = attempts.afterFailure(target);
             // A newly promoted primary may be the only in-sync member and may not know of its
             // promotion yet, so allow it the promotion timeout. An interrupted thread stops,
@@ -183,6 +192,7 @@ final class GroupReads {
             MemberImage member,
             ReadFence fence,
             Duration attemptTimeout,
+            boolean longRunning,
             Deadline deadline,
             Attempt<T> attempt) {
         boolean isUnresponsive = isUnresponsive(member);
@@ -204,6 +214,7 @@ final class GroupReads {
                             new GroupFence(group.id(), fence.epoch()),
                             member.uri(),
                             replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
+longRunning,
                             node -> attempt.run(node, fence, attemptDeadline));
             counts.recordServed(member.equals(group.primary()));
             return new Outcome.Succeeded<>(result);

@@ -73,9 +73,14 @@ final class NodeCaller implements AutoCloseable {
      * @param needs determines which unresponsive members cause the call to be cancelled
      */
     <T> T call(GroupFence fence, String uri, Needs needs, Function<ShardClient, T> call) {
+        return call(fence, uri, needs, false, call);
+    }
+
+    /** Makes one call. If it is {@code longRunning}, its duration never triggers an early probe. */
+    <T> T call(GroupFence fence, String uri, Needs needs, boolean longRunning, Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
         return inFlight.run(
-                new Call(fence, uri, node.transport(), needs),
+                new Call(fence, uri, node.transport(), needs, longRunning),
                 this::shouldCancel,
                 () -> call.apply(node));
     }

@@ -36,8 +36,9 @@ public final class InFlightCalls {
      * Describes a call.
      *
      * @param transport the transport of the call
+     * @param longRunning whether the call may take long on a healthy node
      */
-    public record Call(GroupFence fence, String uri, Transport transport, Needs needs) {}
+    public record Call(GroupFence fence, String uri, Transport transport, Needs needs, boolean longRunning) {}
 
     /** The members that a call needs in order to succeed. */
     public enum Needs {
@@ -76,11 +77,11 @@ public final class InFlightCalls {
         }
     }
 
-    /** Returns the addresses of the nodes that have a call in flight for at least this long. */
+    /** Returns the addresses of the nodes that have had a normally short call in flight for at least this long. */
     public Set<String> nodesWithCallsOlderThan(Duration time) {
         long since = System.nanoTime() - time.toNanos();
         return inFlight.stream()
-                .filter(entry -> entry.startNanos - since <= 0)
+                .filter(entry -> !entry.call.longRunning() && entry.startNanos - since <= 0)
                 .map(entry -> entry.call.uri())
                 .collect(Collectors.toSet());
     }

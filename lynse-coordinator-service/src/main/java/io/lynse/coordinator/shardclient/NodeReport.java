@@ -1,5 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -41,6 +42,8 @@ import java.util.stream.Collectors;
  *     does not report it
  * @param unverified whether, since it started, it has neither been the primary nor caught up with
  *     one
+ * @param formatLevel its {@link FormatLevel}
+ * @param hasStreams whether it stores a log stream
  */
 public record NodeReport(
         NodeId nodeId,
@@ -67,7 +70,7 @@ public record NodeReport(
         Map<String, String> unreachableMembers,
         long staleCalls,
         Epoch lastEpoch,
-        boolean unverified) {
+        boolean unverified, int formatLevel, boolean hasStreams) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -104,6 +107,6 @@ public record NodeReport(
                                         (_, later) -> later)),
                 reply.getStaleCalls(),
                 new Epoch(reply.getLastEpoch()),
-                reply.getUnverified());
+                reply.getUnverified(), reply.getFormatLevel(), reply.getHasStreams());
     }
 }

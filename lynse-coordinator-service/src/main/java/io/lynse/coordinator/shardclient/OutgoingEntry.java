@@ -1,5 +1,8 @@
 package io.lynse.coordinator.shardclient;
 
+import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestEntries;
+import io.lynse.wire.v1.ExpireBlocks;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
@@ -121,6 +124,16 @@ public final class OutgoingEntry {
                         .setCollectionId(collection.value())
                         .setWriteId(ByteString.copyFrom(writeId));
         return new OutgoingEntry(EntryType.COMPACT, compact.build());
+    }
+
+    /** Creates the entry that stores one part of an ingest request. */
+    public static OutgoingEntry appendEvents(IngestEntries request, IngestPart part) {
+        return new OutgoingEntry(EntryType.APPEND_EVENTS, request.append(part));
+    }
+
+    /** Creates an entry that drops the blocks whose newest event arrived before the given time. */
+    public static OutgoingEntry expireBlocks(long arrivedBeforeMillis) {
+        return new OutgoingEntry(EntryType.EXPIRE_BLOCKS, ExpireBlocks.newBuilder().setArrivedBeforeMillis(arrivedBeforeMillis).build());
     }
 
     public static OutgoingEntry createDatabase(String database) {

@@ -1,5 +1,8 @@
 package io.lynse.coordinator.shardclient;
 
+import com.google.protobuf.ByteString;
+import io.lynse.wire.v1.QueryEventsReply;
+import io.lynse.wire.v1.QueryEventsRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Status;
@@ -279,6 +282,36 @@ public final class ShardClient {
                                             memory));
                     memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
                     return decode(answer, Wire::rows);
+                });
+    }
+
+    /**
+     * Runs one step of a log query. The member's query memory bounds the size of the response.
+     *
+     * @return the response, or empty if the node's version does not support log streams
+     */
+    public Optional<byte[]> queryEvents(ReadFence fence, byte[] query, Deadline deadline) {
+        var request =
+                QueryEventsRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setRequest(ByteString.copyFrom(query))
+                        .build();
+        return call(
+                CallErrors.Kind.READ,
+                () -> {
+                    try {
+                        ByteBuffer reply =
+                                ChunkedDownload.readAll(
+                                        stubWithDeadline(deadline).queryEvents(request), RequestMemory.unbounded());
+                        ByteBuffer response =
+                                BulkMessage.split(reply, QueryEventsReply.RESPONSE_FIELD_NUMBER).parts().getFirst();
+                        var bytes = new byte[response.remaining()];
+                        response.get(bytes);
+                        return Optional.of(bytes);
+                    } catch (StatusException failed) {
+                        if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) throw failed;
+                        return Optional.empty();
+                    }
                 });
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * Runs the steps that precede sending rows: fixing the dimension, allocating ids and claiming a
  * key. Each step is idempotent.
  */
-final class WritePreparation {
+public final class WritePreparation {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -22,7 +22,7 @@ final class WritePreparation {
      * @throws LynseException never with OutcomeUnknown or DeadlineExceeded; these become
      *     Unavailable, because no row has been sent yet
      */
-    static <T> T step(Supplier<T> step) {
+    public static <T> T step(Supplier<T> step) {
         try {
             return step.get();
         } catch (LynseException failed) {

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.failover;
 
+import io.lynse.model.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -586,7 +587,7 @@ class FailoverPolicyTest {
                         Map.of(),
                         0,
                         new Epoch(7),
-                        false),
+                        false, FormatLevel.STREAMS, false),
                 new Epoch(7),
                 DETECTION);
     }

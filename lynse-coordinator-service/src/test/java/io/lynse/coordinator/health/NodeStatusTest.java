@@ -1,5 +1,6 @@
 package io.lynse.coordinator.health;
 
+import io.lynse.model.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -153,7 +154,7 @@ class NodeStatusTest {
                         Map.of(),
                         0,
                         Epoch.NONE,
-                        false),
+                        false, FormatLevel.STREAMS, false),
                 "");
     }
 }

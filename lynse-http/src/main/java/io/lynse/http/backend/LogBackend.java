@@ -1,5 +1,6 @@
 package io.lynse.http.backend;
 
+import io.lynse.error.LynseError;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
@@ -33,13 +34,23 @@ public interface LogBackend {
      */
     List<QueryShard> shards();
 
+    /**
+     * Returns whether {@link #ingest} failed because a shard group has too few in-sync members.
+     * Every such error names the setting, whether the coordinator or the primary has detected it.
+     */
+    static boolean isShortOfReplicas(LynseError error) {
+        return (error instanceof LynseError.Unavailable || error instanceof LynseError.OutcomeUnknown)
+                && error.message().contains("min_active_members");
+    }
+
     /** Returns the configured number of members per shard group. */
     int replicationFactor();
 
     /**
      * Stores all parts. When this returns, they are durable on every in-sync member and visible to
      * queries. After a failure, some parts may be stored. A retry with the same key stores only the
-     * others.
+     * others. If some parts are or may be stored, the error is OutcomeUnknown, and its message says
+     * how many events are stored.
      */
     void ingest(Ingest ingest, RequestMemory memory, Deadline deadline);
 }

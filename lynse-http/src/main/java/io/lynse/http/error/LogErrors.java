@@ -1,5 +1,6 @@
 package io.lynse.http.error;
 
+import io.lynse.http.backend.LogBackend;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.codec.IncompleteRequestException;
@@ -160,6 +161,8 @@ public final class LogErrors {
             case LynseError.NotPrimary _, LynseError.StaleEpoch _ ->
                     new LogError(503, "NOT_ENOUGH_REPLICAS", message);
             case LynseError.DeadlineExceeded _ -> new LogError(504, "QUERY_TIMEOUT", message);
+            case LynseError.OutcomeUnknown _ when LogBackend.isShortOfReplicas(error) ->
+                    new LogError(503, "NOT_ENOUGH_REPLICAS", message);
             case LynseError.OutcomeUnknown _, LynseError.PartialWrite _ ->
                     new LogError(
                             504,

@@ -1,5 +1,6 @@
 package io.lynse.node.app;
 
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.app.EqualNodes;
 import io.lynse.coordinator.app.StartupInterrupter;
@@ -55,7 +56,7 @@ class ClusterNode {
 
     @Bean
     ReplicaHost replicaHost(
-            ClusterNodeSettings node, ShardSettings shard, Tls tls, RequestBudgets budgets) {
+            ClusterNodeSettings node, ShardSettings shard, LogApiSettings logs, Tls tls, RequestBudgets budgets) {
         ClusterBlock cluster = node.cluster();
         return ReplicaHost.start(
                 new HostSettings(
@@ -68,7 +69,7 @@ class ClusterNode {
                         cluster.zone(),
                         cluster.groups(),
                         cluster.replicationFactor()),
-                shard.hostedMembers(),
+                shard.hostedMembers(logs),
                 node.nodeKeys(),
                 tls,
                 budgets::request);

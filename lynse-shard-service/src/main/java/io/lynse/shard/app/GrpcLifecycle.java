@@ -1,5 +1,6 @@
 package io.lynse.shard.app;
 
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.model.cluster.GrpcPort;
@@ -38,6 +39,7 @@ final class GrpcLifecycle implements SmartLifecycle {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final Engine engine;
+    private final ReplicaStreams streams;
     private final NodeMembership membership;
     private final MemberDriver member;
     private final MetadataOwner owner;
@@ -51,7 +53,7 @@ final class GrpcLifecycle implements SmartLifecycle {
     private volatile @Nullable GrpcServer server;
 
     GrpcLifecycle(
-            Engine engine,
+            Engine engine, ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -62,6 +64,7 @@ final class GrpcLifecycle implements SmartLifecycle {
             Credentials credentials,
             WebServerApplicationContext web) {
         this.engine = engine;
+ this.streams = streams;
         this.membership = membership;
         this.member = member;
         this.owner = owner;
@@ -96,7 +99,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         try {
             GrpcServer started =
                     GrpcServer.start(
-                            engine,
+engine, streams,
                             membership,
                             member,
                             owner,

@@ -1,5 +1,8 @@
 package io.lynse.shard.app;
 
+import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.storage.log.LogSettings;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
@@ -68,7 +71,7 @@ import java.util.TreeMap;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
-@Import(HttpApi.class)
+@Import({HttpApi.class, ShardNodeStreams.class})
 public class ShardNode {
 
     private static final Logger log = LoggerFactory.getLogger(ShardNode.class);
@@ -77,8 +80,8 @@ public class ShardNode {
     private static final String METADATA = "metadata";
 
     @Bean
-    NodeResources nodeResources(ShardSettings settings) {
-        return NodeResources.create(settings);
+    NodeResources nodeResources(ShardSettings settings, LogApiSettings logs) {
+        return NodeResources.create(settings, logs);
     }
 
     @Bean
@@ -91,7 +94,7 @@ public class ShardNode {
                             + " specify another directory");
         }
         if (settings.adoptCopy()) adoptCopy(settings.dataDir());
-        return Engine.open(settings.engine(), resources.engines());
+        return Engine.open(settings.engine(), resources.engines(), LogSettings.DEFAULT, resources.streams().format());
     }
 
     /**
@@ -220,7 +223,7 @@ public class ShardNode {
 
     @Bean
     GrpcLifecycle grpc(
-            Engine engine,
+            Engine engine, ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -231,7 +234,7 @@ public class ShardNode {
             Credentials credentials,
             WebServerApplicationContext web) {
         return new GrpcLifecycle(
-                engine,
+                engine, streams,
                 membership,
                 member,
                 owner,
@@ -314,8 +317,8 @@ public class ShardNode {
 
     @Bean
     MemberMetrics memberMetrics(
-            Engine engine, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
-        return new MemberMetrics(engine, membership, catchUp, grpc::staleCalls, Tags.empty());
+            Engine engine, ReplicaStreams streams, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
+        return new MemberMetrics(engine, streams, membership, catchUp, grpc::staleCalls, Tags.empty());
     }
 
     @Bean

@@ -1,5 +1,7 @@
 package io.lynse.shard.app;
 
+import io.lynse.shard.stream.StreamServices;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.EngineSettings;
 import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.replica.MemberDriver;
@@ -105,8 +107,8 @@ public record ShardSettings(
     }
 
     /** Returns the settings of the members that an equal node hosts. */
-    public MemberSettings hostedMembers() {
-        return new MemberSettings(this::engineIn, replication(), catchUp(), stopWait);
+    public MemberSettings hostedMembers(LogApiSettings logs) {
+        return new MemberSettings(this::engineIn, StreamServices.Options.of(logs), replication(), catchUp(), stopWait);
     }
 
     EngineSettings engine() {

@@ -1,5 +1,7 @@
 package io.lynse.shard.entry;
 
+import io.lynse.streams.StreamOperation;
+import io.lynse.streams.StreamEntries;
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation.ClaimKey;
 import io.lynse.engine.apply.VectorOperation.Compact;
@@ -47,8 +49,13 @@ public final class EntryValidator {
             throw invalid(
                     "entry_type", "entry type " + entry.type() + " is not supported by this node");
         }
+        if (StreamEntries.supports(entry.type(), entry.version())) {
+            var parsed = StreamEntries.parse(entry.type(), entry.version(), entry.payload());
+            validateStreamEntry(parsed);
+            return parsed;
+        }
         var parsed = EntryDecoder.parse(entry.type(), entry.version(), entry.payload());
-        validate(parsed);
+        validateVectorEntry(parsed);
         return parsed;
     }
 
@@ -65,7 +72,15 @@ public final class EntryValidator {
         }
     }
 
-    private static void validate(ParsedEntry parsed) {
+    private static void validateStreamEntry(ParsedEntry parsed) {
+        switch ((StreamOperation) parsed.decoded().entry()) {
+            case StreamOperation.Malformed(var error) -> throw new LynseException(error);
+            case StreamOperation.Append _ -> requireWriteId(parsed.decoded().writeId());
+            case StreamOperation.Expire _ -> {}
+        }
+    }
+
+    private static void validateVectorEntry(ParsedEntry parsed) {
         WriteId writeId = parsed.decoded().writeId();
         switch (io.lynse.engine.apply.VectorOperation.of(parsed.decoded().entry())) {
             case Malformed(var error) -> throw new LynseException(error);

@@ -32,6 +32,16 @@ final class Deadlines implements ServerInterceptor {
     }
 
     /**
+     * Like {@link #current}, but the deadline also passes when the call is cancelled. A long query
+     * then ends soon after its caller has given up, or its member has stopped.
+     */
+    static Deadline untilCancelled() {
+        Context call = Context.current();
+        long atNanos = current().atNanos();
+        return new Deadline(atNanos, () -> call.isCancelled() ? atNanos : System.nanoTime());
+    }
+
+    /**
      * Returns the deadline of the current call.
      *
      * @throws LynseException InvalidArgument if the call has none

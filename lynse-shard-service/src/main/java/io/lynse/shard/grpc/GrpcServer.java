@@ -1,5 +1,6 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.shard.stream.ReplicaStreams;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -68,7 +69,7 @@ public final class GrpcServer {
     private final ManagedChannel localChannel;
 
     private GrpcServer(
-            Engine engine,
+            Engine engine, @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -80,8 +81,7 @@ public final class GrpcServer {
             String version,
             InetSocketAddress address) {
         var shard =
-                new ShardService(
-                        engine,
+                new ShardService(engine, streams,
                         membership,
                         member,
                         memoryFactory,
@@ -145,7 +145,7 @@ public final class GrpcServer {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    /** Starts a server whose snapshot rate limit is not shared with other replicas. */
+    /** Starts a server without log streams, whose snapshot rate limit is not shared with other replicas. */
     public static GrpcServer start(
             Engine engine,
             NodeMembership membership,
@@ -159,8 +159,7 @@ public final class GrpcServer {
             InetSocketAddress address)
             throws IOException {
         var snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
-        return start(
-                engine,
+        return start(engine, null,
                 membership,
                 member,
                 owner,
@@ -177,10 +176,11 @@ public final class GrpcServer {
      * Starts serving, and listens on the network unless the settings disable it.
      *
      * @param memoryFactory creates the request memory of each call
+     * @param streams null if the engine was opened without the stream format
      * @throws IOException if the port is in use
      */
     public static GrpcServer start(
-            Engine engine,
+            Engine engine, @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -193,8 +193,7 @@ public final class GrpcServer {
             InetSocketAddress address)
             throws IOException {
         var started =
-                new GrpcServer(
-                        engine,
+                new GrpcServer(engine, streams,
                         membership,
                         member,
                         owner,

@@ -1,5 +1,6 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.shard.stream.ReplicaStreams;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -45,7 +46,7 @@ public final class MemberEndpoint implements AutoCloseable {
      */
     public MemberEndpoint(
             String name,
-            Engine engine,
+Engine engine, ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             Supplier<RequestMemory> memoryFactory,
@@ -57,8 +58,7 @@ public final class MemberEndpoint implements AutoCloseable {
         snapshotLeases =
                 new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
         var shard =
-                new ShardService(
-                        engine,
+                new ShardService(engine, streams,
                         membership,
                         member,
                         memoryFactory,

@@ -1,5 +1,12 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.shard.stream.ReplicaStreams;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import io.lynse.model.FormatLevel;
+import java.nio.ByteBuffer;
+import io.lynse.wire.v1.QueryEventsReply;
+import io.lynse.wire.v1.QueryEventsRequest;
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
@@ -77,6 +84,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
 
     private final Engine engine;
+    private final @Nullable ReplicaStreams streams;
     private final NodeMembership membership;
     private final MemberDriver member;
     private final LeaseGate leases;
@@ -89,6 +97,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     /**
      * Creates the service.
      *
+     * @param streams null if the engine was opened without the stream format
      * @param memoryFactory creates the request memory of each call
      * @param entryBytesMax the size limit of an entry or query batch
      * @param version the build version, reported in probes
@@ -96,7 +105,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * @param executor runs the chunked responses
      */
     ShardService(
-            Engine engine,
+Engine engine, @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             Supplier<RequestMemory> memoryFactory,
@@ -105,6 +114,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             StaleEpochCounter staleEpochCounter,
             Executor executor) {
         this.engine = engine;
+ this.streams = streams;
         this.leases = new LeaseGate(progress(engine));
         this.membership = membership;
         this.member = member;
@@ -220,6 +230,25 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         !request.getWithoutFields(),
                         memory,
                         Deadlines.current()));
+    }
+
+    @Override
+    public void queryEvents(QueryEventsRequest request, StreamObserver<Chunk> reply) {
+        ReplicaStreams events = streams;
+        if (events == null) {
+            super.queryEvents(request, reply);
+            return;
+        }
+        // The query executor has its own memory budget.
+        new ChunkedReply(reply).send(executor, RequestMemory.unbounded(), () -> eventsReply(events, request));
+    }
+
+    private BulkMessage eventsReply(ReplicaStreams events, QueryEventsRequest request) {
+        requireReadable(request.getFence());
+        byte[] response = events.execute(request.getRequest().toByteArray(), Deadlines.untilCancelled());
+        return new BulkMessage(
+                QueryEventsReply.getDefaultInstance(),
+                List.of(new BulkMessage.Part(QueryEventsReply.RESPONSE_FIELD_NUMBER, ByteBuffer.wrap(response))));
     }
 
     @Override
@@ -344,6 +373,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setDraining(member.isDraining())
                         .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
                         .setDiskFull(engine.health().isFull())
+                        .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.STREAMS)
+                        .setHasStreams(streams != null && streams.hasStreams())
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {

@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.lynse.shard.stream.StreamServices;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineResources;
 import io.lynse.engine.EngineSettings;
@@ -34,6 +35,7 @@ final class MemberResources implements AutoCloseable {
     final MemberClients clients;
     final Supplier<RequestMemory> memoryFactory;
     final String version;
+ final StreamServices streams;
 
     private final EngineResources engines;
     private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
@@ -47,6 +49,7 @@ final class MemberResources implements AutoCloseable {
         this.settings = settings;
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         this.engines = new EngineResources(settings.engine().apply(dataDir));
+this.streams = new StreamServices(settings.streams());
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;
         this.version = version;
@@ -56,12 +59,13 @@ final class MemberResources implements AutoCloseable {
     Engine openEngine(Path directory) {
         EngineSettings engine = settings.engine().apply(directory);
         return Engine.open(
-                engine.withWarmUp(engine.warmUp() && warmUpPending.getAndSet(false)), engines, LOG);
+                engine.withWarmUp(engine.warmUp() && warmUpPending.getAndSet(false)), engines, LOG, streams.format());
     }
 
     @Override
     public void close() {
         clients.close();
+streams.close();
         engines.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.lynse.shard.stream.StreamServices;
 import io.lynse.engine.EngineSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
@@ -17,13 +18,13 @@ import java.util.function.Function;
  */
 public record MemberSettings(
         Function<Path, EngineSettings> engine,
-        ReplicationSettings replication,
+StreamServices.Options streams,        ReplicationSettings replication,
         CatchUpSettings catchUp,
         Duration stopWait) {
 
     public static final MemberSettings DEFAULT =
             new MemberSettings(
-                    EngineSettings::of,
+                    EngineSettings::of, StreamServices.Options.DEFAULT,
                     MemberDriver.SETTINGS,
                     CatchUpSettings.DEFAULT,
                     Duration.ZERO);

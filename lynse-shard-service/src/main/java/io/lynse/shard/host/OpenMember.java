@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
@@ -55,10 +56,10 @@ record OpenMember(
                             shared.clients.metadata(),
                             shared.settings.replication(),
                             System::nanoTime);
+ReplicaStreams streams = shared.streams.streamsOf(engine);
             var endpoint =
                     new MemberEndpoint(
-                            name,
-                            engine,
+                            name, engine, streams,
                             membership,
                             driver,
                             shared.memoryFactory,
@@ -66,8 +67,7 @@ record OpenMember(
                             shared.snapshotRate,
                             shared.version);
             var metrics =
-                    new MemberMetrics(
-                            engine,
+                    new MemberMetrics(engine, streams,
                             membership,
                             catchUp,
                             endpoint::staleCalls,

@@ -1,5 +1,6 @@
 package io.lynse.shard.host;
 
+import io.lynse.shard.metrics.ShardQueryMetrics;
 import com.sun.management.OperatingSystemMXBean;
 
 import io.lynse.http.auth.ApiKeys;
@@ -294,6 +295,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         members.bindTo(registry);
+ new ShardQueryMetrics(resources.streams).bindTo(registry);
     }
 
     /** Returns the index metrics of the open members, which {@link #bindTo} does not include. */

@@ -146,13 +146,22 @@ public final class NodeMembership {
      *     Unavailable while it is joining
      */
     public void requireStandalone() {
+        requireStandalone("write");
+    }
+
+    /**
+     * Like {@link #requireStandalone()}, for any operation.
+     *
+     * @param operation what the client must do through the coordinator, as a verb phrase
+     */
+    public void requireStandalone(String operation) {
         Assignment assignment = state.persistent().assignment();
         if (assignment == null && joining) {
             throw new LynseException(
                     new LynseError.Unavailable(
                             "this node is joining a cluster", Duration.ofSeconds(1)));
         }
-        if (assignment != null) throw useCoordinatorError("write", assignment);
+        if (assignment != null) throw useCoordinatorError(operation, assignment);
     }
 
     /**

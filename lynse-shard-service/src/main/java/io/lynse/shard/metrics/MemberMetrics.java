@@ -1,5 +1,6 @@
 package io.lynse.shard.metrics;
 
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
@@ -24,6 +25,7 @@ import java.util.function.ToLongFunction;
 public final class MemberMetrics implements MeterBinder {
 
     private final Engine engine;
+    private final ReplicaStreams streams;
     private final NodeMembership membership;
     private final CatchUp catchUp;
     private final LongSupplier staleCalls;
@@ -35,12 +37,13 @@ public final class MemberMetrics implements MeterBinder {
      * @param tags distinguish the members of a process; empty on a shard node, which has one member
      */
     public MemberMetrics(
-            Engine engine,
+            Engine engine, ReplicaStreams streams,
             NodeMembership membership,
             CatchUp catchUp,
             LongSupplier staleCalls,
             Tags tags) {
         this.engine = engine;
+ this.streams = streams;
         this.membership = membership;
         this.catchUp = catchUp;
         this.staleCalls = staleCalls;
@@ -137,6 +140,7 @@ public final class MemberMetrics implements MeterBinder {
                 node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindLogMetrics(registry);
+ new StreamMetrics(streams, tags).bindTo(registry);
         bindEngineGauge(
                 registry,
                 "lynse.log.stalled",

@@ -18,27 +18,21 @@ import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.ShardGroupId;
 
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Serves {@code /api/v1/cluster/status} from this coordinator's own observations, so the route also
- * works without a leader or a quorum.
- */
-@RestController
-final class HostStatusController {
+/** Describes a cluster of equal nodes for {@link ClusterSummaryController}. */
+final class HostStatusJson {
 
     private final HostMonitor monitor;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
     private final LeaseElector lease;
 
-    HostStatusController(
+    HostStatusJson(
             HostMonitor monitor,
             MetadataAuthority authority,
             ClusterHealth health,
@@ -49,8 +43,7 @@ final class HostStatusController {
         this.lease = lease;
     }
 
-    @GetMapping("/api/v1/cluster/status")
-    Map<String, Object> status() {
+    Map<String, Object> describe() {
         PlacementView view = monitor.view();
         String leader =
                 Optional.ofNullable(lease.status().leader()).map(LeaseStatus.Leader::id).orElse("");
@@ -59,13 +52,9 @@ final class HostStatusController {
         data.put(
                 "status", ClusterCondition.of(view, hasQuorum, this::hasWorkingPrimary).toString());
         data.put("node_count", view.hosts().size());
-        data.put("index_count", view.image().collections().size());
-        // These two keys count the blocks of log streams. Vector collections have none.
-        data.put("segment_count", 0);
-        data.put("pending_uploads", 0);
         data.put("nodes", view.hosts().stream().map(host -> node(view, host, leader)).toList());
         data.put("moves", view.fills().stream().map(this::move).toList());
-        return Map.of("data", data);
+        return data;
     }
 
     private boolean hasWorkingPrimary(ShardGroupId group) {

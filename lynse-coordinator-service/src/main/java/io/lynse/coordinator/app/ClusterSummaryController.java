@@ -1,0 +1,46 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.http.shards.StreamDistribution;
+import io.lynse.http.shards.StreamCensus;
+import org.springframework.web.bind.annotation.RestController;
+import org.jspecify.annotations.Nullable;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import java.util.Map;
+import org.springframework.web.bind.annotation.GetMapping;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.coordinator.health.ClusterHealth;
+/**
+ * Serves {@code /api/v1/cluster/status} from this coordinator's own observations, so the route also
+ * works without a leader or a quorum.
+ */
+@RestController
+final class ClusterSummaryController {
+    private final MetadataAuthority authority;
+    private final ClusterHealth health;
+    private final StreamCensus streams;
+    private final @Nullable HostStatusJson hosts;
+
+    /**
+     * Creates the controller.
+     *
+     * @param hosts null unless the cluster consists of equal nodes
+     */
+    ClusterSummaryController(MetadataAuthority authority, ClusterHealth health, StreamCensus streams, @Nullable HostStatusJson hosts) {
+        this.authority = authority;
+        this.health = health;
+        this.streams = streams;
+        this.hosts = hosts;
+    }
+
+    @GetMapping("/api/v1/cluster/status")
+    Map<String, Object> status() {
+        StreamDistribution distribution = streams.take();
+        ClusterImage image = authority.image();
+        Map<String, Object> data =
+                hosts != null
+                        ? hosts.describe()
+                        : GroupStatusJson.describe(image, health, authority.quorumHealth().hasQuorum());
+        distribution.addTo(data, image.collections().size());
+        return Map.of("data", data);
+    }
+}

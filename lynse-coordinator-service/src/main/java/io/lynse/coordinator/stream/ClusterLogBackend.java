@@ -1,0 +1,141 @@
+package io.lynse.coordinator.stream;
+
+import io.lynse.coordinator.write.WritePreparation;
+import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.ShardGroupId;
+import java.util.Set;
+import io.lynse.http.shards.RetentionLoop;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.RequestId;
+import io.lynse.query.api.QueryShard;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import java.util.Map;
+import io.lynse.error.LynseError;
+import io.lynse.http.backend.LogBackend;
+import java.util.List;
+import java.util.LinkedHashMap;
+import io.lynse.coordinator.lease.Leadership;
+import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.IngestEntries;
+import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.routing.GroupCalls;
+import java.time.Duration;
+import io.lynse.model.Deadline;
+import java.util.stream.Collectors;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.coordinator.health.ClusterHealth;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+/**
+ * Stores and reads log events on the shard groups. Every coordinator serves these requests from its
+ * own image. Only retention needs the lease.
+ */
+public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target {
+    /** A part is about 1 MiB, so a primary that needs longer is stalled. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final MetadataAuthority authority;
+    private final GroupCalls groups;
+    private final ClusterHealth health;
+    private final Leadership leadership;
+    private final StreamSupportGate support;
+    private final long blockBytesMax;
+
+    /**
+     * Creates the backend.
+     *
+     * @param blockBytesMax the raw bytes at which a stream's block is sealed
+     */
+    public ClusterLogBackend(
+            MetadataAuthority authority, GroupCalls groups, ClusterHealth health, Leadership leadership, long blockBytesMax) {
+        this.authority = authority;
+        this.groups = groups;
+        this.health = health;
+        this.leadership = leadership;
+        this.support = new StreamSupportGate(authority, health);
+        this.blockBytesMax = blockBytesMax;
+    }
+
+    /** Groups are only ever appended to the image, so a group keeps its index. */
+    private List<ShardGroupId> groupIds() {
+        return List.copyOf(authority.image().groups().keySet());
+    }
+
+    @Override
+    public List<QueryShard> shards() {
+        return groupIds().stream().<QueryShard>map(id -> new GroupQueryShard(id, groups, support)).toList();
+    }
+
+    /** Returns false if the last probes found no working primary in the group. */
+    public boolean isAvailable(QueryShard shard) {
+        return health.group(new ShardGroupId(shard.name())).map(GroupStatus::hasPrimary).orElse(true);
+    }
+
+    /** Without a topology, groups can differ in size, and the smallest one counts. */
+    @Override
+    public int replicationFactor() {
+        ClusterImage image = authority.image();
+        Topology topology = image.topology();
+        if (topology != null) return topology.replicationFactor();
+        return image.groups().values().stream().mapToInt(group -> group.members().size()).min().orElseThrow();
+    }
+
+    @Override
+    public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+        if (ingest.parts().isEmpty()) return;
+        List<ShardGroupId> ids = groupIds();
+        Map<ShardGroupId, List<IngestPart>> partsByGroup =
+                ingest.parts().stream()
+                        .collect(Collectors.groupingBy(part -> ids.get(part.shard()), LinkedHashMap::new, Collectors.toList()));
+        support.require(partsByGroup.keySet(), deadline);
+        var entries = new IngestEntries(ingest.parts(), ingest.arrivalMillis(), ingest.key(), ingest.digest(), blockBytesMax);
+        entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
+        var failures = new ArrayList<LynseError>();
+        for (GroupCalls.Result<Integer> result :
+                groups.inParallel(
+                        List.copyOf(partsByGroup.entrySet()),
+                        each -> memory.whileRetained(() -> appendInOrder(each.getKey(), each.getValue(), entries, deadline)))) {
+            if (result instanceof GroupCalls.Result.Failed<Integer>(LynseError error)) failures.add(error);
+        }
+        if (!failures.isEmpty()) throw entries.failure(failures);
+    }
+
+    /**
+     * Claims the key in a group that depends only on the key. A different request with the same key
+     * is then rejected before it stores an event, whichever groups its events belong to.
+     */
+    private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
+        ShardGroupId home = ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), ids.size()));
+        OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
+        WritePreparation.step(() -> write(home, entry, deadline));
+    }
+
+    /** Stops at the first failure, and otherwise returns the number of parts. */
+    private int appendInOrder(ShardGroupId group, List<IngestPart> parts, IngestEntries entries, Deadline deadline) {
+        for (IngestPart part : parts) {
+            write(group, OutgoingEntry.appendEvents(entries, part), deadline);
+            entries.markStored(part);
+            support.onEventsStored();
+        }
+        return parts.size();
+    }
+
+    private long write(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
+        return groups.write(group, ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> node.append(fence, entry, attempt));
+    }
+
+    @Override
+    public List<QueryShard> shardsToExpire() {
+        if (leadership.heldLease().isEmpty() || !support.hasStreams()) return List.of();
+        return shards().stream().filter(this::isAvailable).toList();
+    }
+
+    /** The entry is not fenced by the lease, because a late one drops only blocks that have expired. */
+    @Override
+    public void expire(QueryShard shard, long arrivedBeforeMillis, Deadline deadline) {
+        var group = new ShardGroupId(shard.name());
+        support.require(Set.of(group), deadline);
+        write(group, OutgoingEntry.expireBlocks(arrivedBeforeMillis), deadline);
+    }
+}

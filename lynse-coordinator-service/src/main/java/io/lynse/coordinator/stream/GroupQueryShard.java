@@ -1,0 +1,43 @@
+package io.lynse.coordinator.stream;
+
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.coordinator.shardclient.ShardClient;
+import io.lynse.model.ReadContext;
+import io.lynse.query.api.QueryShard;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.model.Deadline;
+import io.lynse.coordinator.routing.AttemptTimeouts;
+/** Runs the requests of the query engine on one shard group, with retries on its other members. */
+record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate support) implements QueryShard {
+    @Override
+    public String name() {
+        return group.value();
+    }
+
+    /**
+     * Log responses have no marker for an unconfirmed read. Such a read is therefore repeated as a
+     * strong read, which needs the group's in-sync members but no metadata quorum.
+     */
+    @Override
+    public byte[] execute(byte[] request, Deadline deadline) {
+        ReadContext context = ReadContext.defaults();
+        byte[] response = read(request, context, deadline);
+        if (context.unconfirmed().isEmpty()) return response;
+        return read(request, new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY), deadline);
+    }
+
+    private byte[] read(byte[] request, ReadContext context, Deadline deadline) {
+        return groups.read(
+                group,
+                AttemptTimeouts.until(deadline),
+                context,
+                deadline,
+                (node, fence, attempt) ->
+                        node.queryEvents(fence, request, attempt).orElseGet(() -> responseOfOldVersion(node)));
+    }
+
+    private byte[] responseOfOldVersion(ShardClient node) {
+        if (support.hasStreams()) throw StreamSupportGate.outdated(group, node.address().uri());
+        return new byte[0];
+    }
+}

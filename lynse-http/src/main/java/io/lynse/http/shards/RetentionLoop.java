@@ -1,0 +1,109 @@
+package io.lynse.http.shards;
+
+import java.util.concurrent.RejectedExecutionException;
+import io.lynse.query.source.StreamSummary;
+import java.util.Set;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.api.QueryException;
+import io.lynse.error.LynseException;
+import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.List;
+import java.time.Instant;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.time.Duration;
+import io.lynse.model.Deadline;
+import java.util.concurrent.ConcurrentHashMap;
+/**
+ * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a group
+ * that has an expired block. Groups are checked independently, so an unavailable one delays no other.
+ */
+public final class RetentionLoop implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RetentionLoop.class);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The shard groups whose blocks expire. */
+    public interface Target {
+        /** Returns the groups that this process must check now. A standby coordinator has none. */
+        List<QueryShard> shardsToExpire();
+
+        /** Appends an {@code ExpireBlocks} entry, and waits until it is applied. */
+        void expire(QueryShard shard, long arrivedBeforeMillis, Deadline deadline);
+    }
+
+    private final Target target;
+    private final StreamSizes sizes;
+    private final Duration retention;
+    private final LongSupplier clockMillis;
+    private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("lynse-retention-", 0).factory());
+
+    public RetentionLoop(Target target, StreamSizes sizes, Duration retention, LongSupplier clockMillis) {
+        this.target = target;
+        this.sizes = sizes;
+        this.retention = retention;
+        this.clockMillis = clockMillis;
+    }
+
+    public void start() {
+        threads.execute(this::run);
+    }
+
+    private void run() {
+        long intervalMillis =
+                Math.clamp(retention.toMillis() / 20, INTERVAL_MIN.toMillis(), INTERVAL_MAX.toMillis());
+        try {
+            while (true) {
+                Thread.sleep(intervalMillis);
+                target.shardsToExpire().forEach(this::startCheck);
+            }
+        } catch (InterruptedException | RejectedExecutionException closed) {
+            log.debug("retention stopped");
+        }
+    }
+
+    private void startCheck(QueryShard shard) {
+        if (!running.add(shard.name())) return;
+        threads.execute(
+                () -> {
+                    try {
+                        check(shard);
+                    } catch (LynseException | QueryException unavailable) {
+                        // The health monitor reports unavailable groups, and the next round retries.
+                        log.atDebug()
+                                .addKeyValue("group", shard.name())
+                                .addKeyValue("reason", unavailable.getMessage())
+                                .log("retention check failed");
+                    } finally {
+                        running.remove(shard.name());
+                    }
+                });
+    }
+
+    void check(QueryShard shard) {
+        Deadline deadline = Deadline.after(CHECK_TIMEOUT);
+        long cutoffMillis = clockMillis.getAsLong() - retention.toMillis();
+        List<String> expired =
+                sizes.read(shard, deadline).stream()
+                        .filter(stream -> stream.oldestArrivalMillis() < cutoffMillis)
+                        .map(StreamSummary::name)
+                        .toList();
+        if (expired.isEmpty()) return;
+        target.expire(shard, cutoffMillis, deadline);
+        log.atInfo()
+                .addKeyValue("group", shard.name())
+                .addKeyValue("streams", expired.size())
+                .addKeyValue("arrived_before", Instant.ofEpochMilli(cutoffMillis))
+                .log("expired blocks dropped");
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

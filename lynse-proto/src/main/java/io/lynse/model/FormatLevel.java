@@ -1,0 +1,15 @@
+package io.lynse.model;
+
+/**
+ * The entry types and calls that a member supports. A coordinator uses a feature only if every
+ * member has reported its level.
+ */
+public final class FormatLevel {
+    /** Vector collections only. A member that reports no level has this one. */
+    public static final int VECTORS = 0;
+
+    /** Vector collections and log streams. */
+    public static final int STREAMS = 1;
+
+    private FormatLevel() {}
+}

@@ -1,0 +1,42 @@
+package io.lynse.shard.app;
+
+import io.lynse.http.shards.StreamSizes;
+import io.lynse.http.shards.StreamCensus;
+import io.lynse.shard.database.StandaloneLogBackend;
+import io.lynse.shard.metrics.ShardQueryMetrics;
+import io.lynse.http.shards.RetentionLoop;
+import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.engine.Engine;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Bean;
+/** Adds log streams to a {@link ShardNode}. */
+@Configuration(proxyBeanMethods = false)
+class ShardNodeStreams {
+    @Bean
+    ReplicaStreams replicaStreams(Engine engine, NodeResources resources) {
+        return resources.streams().streamsOf(engine);
+    }
+
+    @Bean
+    StandaloneLogBackend logBackend(Engine engine, NodeMembership membership, ReplicaStreams streams, LogApiSettings logs) {
+        return new StandaloneLogBackend(engine, membership, streams, logs.flushThreshold().toBytes());
+    }
+
+    @Bean(initMethod = "start")
+    RetentionLoop retentionLoop(StandaloneLogBackend backend, LogApiSettings logs) {
+        return new RetentionLoop(backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);
+    }
+
+    @Bean
+    StandaloneStatusController standaloneStatusController(Engine engine, StandaloneLogBackend backend, LogApiSettings logs) {
+        return new StandaloneStatusController(
+                engine, new StreamCensus(backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()));
+    }
+
+    @Bean
+    ShardQueryMetrics shardQueryMetrics(NodeResources resources) {
+        return new ShardQueryMetrics(resources.streams());
+    }
+}

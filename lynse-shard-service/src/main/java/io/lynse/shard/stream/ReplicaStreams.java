@@ -1,0 +1,51 @@
+package io.lynse.shard.stream;
+
+import io.lynse.streams.StreamDataset;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.query.execution.ShardQueryExecutor;
+import java.util.Optional;
+import io.lynse.error.LynseException;
+import java.util.List;
+import io.lynse.query.source.EventSource;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.engine.Engine;
+import io.lynse.model.Deadline;
+/**
+ * Reads the log streams of one replica. Each call looks up the dataset, because a rebuild replaces
+ * it. Thread-safe.
+ */
+public final class ReplicaStreams {
+    private final Engine engine;
+    private final ShardQueryExecutor executor;
+
+    ReplicaStreams(Engine engine, ShardQueryExecutor executor) {
+        this.engine = engine;
+        this.executor = executor;
+    }
+
+    /**
+     * Runs a request of the query engine. Blocks.
+     *
+     * @throws LynseException Unavailable if the replica is quarantined
+     */
+    public byte[] execute(byte[] request, Deadline deadline) {
+        return executor.execute(request, events(), deadline);
+    }
+
+    /** Returns the sizes of the streams, or empty if the replica cannot read them now. */
+    public Optional<List<StreamSummary>> summaries() {
+        try (EventSnapshot snapshot = events().snapshot()) {
+            return Optional.of(snapshot.streams());
+        } catch (LynseException unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    public boolean hasStreams() {
+        return summaries().filter(streams -> !streams.isEmpty()).isPresent();
+    }
+
+    private EventSource events() {
+        return engine.storage().requireStore().dataset(StreamDataset.class);
+    }
+}

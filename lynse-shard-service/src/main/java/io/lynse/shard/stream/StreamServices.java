@@ -1,0 +1,58 @@
+package io.lynse.shard.stream;
+
+import io.lynse.streams.StreamFormat;
+import io.lynse.streams.StreamSettings;
+import io.lynse.streams.StreamResources;
+import io.lynse.query.execution.ShardQueryStats;
+import io.lynse.query.execution.ShardQuerySettings;
+import io.lynse.query.execution.ShardQueryExecutor;
+import io.lynse.http.logs.LogApiSettings;
+import java.util.Locale;
+import io.lynse.engine.Engine;
+import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.streams.segment.Compression;
+/** The stream storage resources and the query executor that all replicas of a process share. */
+public final class StreamServices implements AutoCloseable {
+    /**
+     * The configurable part of the services.
+     *
+     * @param cacheBytesMax the upper bound of the result cache
+     */
+    public record Options(Compression compression, long cacheBytesMax) {
+        public static final Options DEFAULT = new Options(Compression.LZ4, 64 << 20);
+
+        public static Options of(LogApiSettings logs) {
+            return new Options(
+                    Compression.valueOf(logs.compression().toUpperCase(Locale.ROOT)), logs.cacheMaxBytes().toBytes());
+        }
+    }
+
+    private final StreamResources resources;
+    private final ShardQueryExecutor executor;
+
+    public StreamServices(Options options) {
+        resources = new StreamResources(StreamSettings.defaults(options.compression()));
+        executor = new ShardQueryExecutor(ShardQuerySettings.defaults(options.cacheBytesMax()));
+    }
+
+    /** Returns the format with which an engine must be opened to store streams. */
+    public DatasetFormat format() {
+        return new StreamFormat(resources);
+    }
+
+    /** Returns the streams of an engine that was opened with {@link #format}. */
+    public ReplicaStreams streamsOf(Engine engine) {
+        return new ReplicaStreams(engine, executor);
+    }
+
+    public ShardQueryStats queryStats() {
+        return executor.stats();
+    }
+
+    /** Close the engines first, because their final checkpoints use the flush pool. */
+    @Override
+    public void close() {
+        executor.close();
+        resources.close();
+    }
+}
