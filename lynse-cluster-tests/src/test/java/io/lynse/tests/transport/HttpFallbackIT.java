@@ -1,5 +1,7 @@
 package io.lynse.tests.transport;
 
+import io.lynse.tests.streams.NumberedEvents;
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,6 +51,27 @@ class HttpFallbackIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @Test
+    void logRequestsWithLargeResponsesWorkOverBothTransports() throws Exception {
+        var events = new NumberedEvents(cluster.api, "large");
+        // This host belongs to sg0. Together, the lines exceed the size of one gRPC message.
+        List<String> lines = Collections.nCopies(12, "host=foobar " + "x".repeat(500_000));
+        awaitActiveReplica();
+        await().atMost(TIMEOUT).until(() -> cluster.transport().equals("grpc"));
+        events.sendLines(lines.subList(0, 11), null).orFail("ingest");
+        assertThat(events.query("head 100").orFail("query").json().at("/data/events")).hasSize(11);
+
+        FailureMode mode = FailureMode.values()[0];
+        cluster.grpcProxy.fail(mode);
+        try {
+            await().atMost(TIMEOUT).until(() -> cluster.transport().equals("http"));
+            events.sendLines(lines.subList(11, 12), null).orFail("ingest");
+            assertThat(events.query("head 100").orFail("query").json().at("/data/events")).hasSize(12);
+        } finally {
+            cluster.grpcProxy.heal(mode);
+        }
     }
 
     @ParameterizedTest

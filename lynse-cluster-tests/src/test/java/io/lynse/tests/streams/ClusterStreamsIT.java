@@ -1,0 +1,133 @@
+package io.lynse.tests.streams;
+
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.TestInstance;
+import io.lynse.testkit.http.Api;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import io.lynse.tests.inprocess.ShardNodes;
+import io.lynse.tests.inprocess.Server;
+import java.nio.file.Path;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import java.util.Map;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Collections;
+import org.junit.jupiter.api.BeforeAll;
+import io.lynse.testkit.http.ApiResponse;
+import org.junit.jupiter.api.AfterAll;
+import static org.assertj.core.api.Assertions.assertThat;
+/**
+ * Log streams through a leading and a standby coordinator. Group {@code sg0} has nodes 0 and 1, and
+ * {@code sg1} has node 2. The tests share the cluster, and the later ones stop its nodes.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ClusterStreamsIT {
+    private ShardNodes nodes;
+    private Server leader;
+    private Server standby;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        nodes = new ShardNodes(directory.resolve("nodes"), 3);
+        List<NodeAddress> at = nodes.addresses();
+        List<Map<String, ?>> groups =
+                List.of(
+                        Map.of("name", "sg0", "primary", at.get(0).uri(), "replicas", List.of(at.get(1).uri())),
+                        Map.of("name", "sg1", "primary", at.get(2).uri()));
+        leader = StreamCoordinators.start(directory, "c1", groups, at.get(2), "7d");
+        StreamCoordinators.awaitStatus(leader.api(), "healthy");
+        standby = StreamCoordinators.start(directory, "c2", groups, at.get(2), "7d");
+        StreamCoordinators.awaitStatus(standby.api(), "healthy");
+    }
+
+    @AfterAll
+    void stop() {
+        standby.close();
+        leader.close();
+        nodes.close();
+    }
+
+    private static NumberedEvents via(Server coordinator, String stream) {
+        return new NumberedEvents(coordinator.api(), stream);
+    }
+
+    @Test
+    @Order(1)
+    void statusShowsSkewIfNoEventHasAHost() throws IOException {
+        via(standby, "hostless").sendLines(Collections.nCopies(2000, "no host"), null).orFail("ingest");
+
+        JsonNode status = StreamCoordinators.status(leader.api());
+        assertThat(status.path("index_count").asInt()).isEqualTo(1);
+        assertThat(status.at("/events/groups").valueStream().map(group -> group.path("events").asLong()))
+                .containsExactly(0L, 2000L);
+        assertThat(status.at("/events/skewed").asBoolean()).isTrue();
+        assertThat(status.at("/events/advice").asString()).contains("sg1", "X-Host");
+    }
+
+    @Test
+    @Order(2)
+    void eachCoordinatorReadsWhatTheOtherAcknowledged() throws IOException {
+        via(standby, "shared").send(0, 100, null).orFail("ingest");
+        assertThat(via(leader, "shared").stored()).isEqualTo(NumberedEvents.numbers(0, 100));
+        via(leader, "shared").send(0, 100, null).orFail("ingest");
+        assertThat(via(standby, "shared").count()).as("equal lines are separate events").isEqualTo(200);
+    }
+
+    @Test
+    @Order(3)
+    void aReusedKeyStoresNothingInAnyGroup() throws IOException {
+        via(leader, "keyed").sendLines(List.of("n=0 host=web-0"), "key").orFail("ingest");
+        via(standby, "keyed").sendLines(List.of("n=0 host=web-0"), "key").orFail("retry");
+
+        ApiResponse reused = via(standby, "keyed").send(0, 100, "key");
+
+        assertThat(reused.json().at("/error/code").asString()).isEqualTo("IDEMPOTENCY_KEY_REUSED");
+        assertThat(via(leader, "keyed").stored()).containsExactly(0L);
+    }
+
+    @Test
+    @Order(4)
+    void aMemberRejectsDirectLogRequests() throws IOException {
+        var member = new NumberedEvents(Api.at(nodes.addresses().get(2).httpPort()), "direct");
+
+        assertThat(member.send(0, 10, null).status()).isEqualTo(409);
+        assertThat(member.query("stats count").status()).isEqualTo(409);
+        assertThat(via(leader, "direct").count()).isZero();
+    }
+
+    @Test
+    @Order(5)
+    void eventsKeysAndATailSurviveAFailover() throws Exception {
+        NumberedEvents events = via(standby, "failover");
+        try (var tail = new NumberedTail(events)) {
+            events.send(0, 200, "before").orFail("ingest");
+            nodes.stop(0);
+            assertThat(events.count()).isEqualTo(200);
+            events.send(0, 200, "before").orFail("retry");
+            events.send(200, 400, "after").orFail("ingest");
+
+            assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, 400));
+            assertThat(tail.awaitNumbers(400)).isEqualTo(NumberedEvents.numbers(0, 400));
+        }
+    }
+
+    @Test
+    @Order(6)
+    void aGroupThatIsDownFailsQueriesButNotTheStatus() throws IOException {
+        long total = StreamCoordinators.status(leader.api()).at("/events/total").asLong();
+        nodes.stop(1);
+        StreamCoordinators.awaitStatus(leader.api(), "down");
+
+        JsonNode events = StreamCoordinators.status(leader.api()).path("events");
+        assertThat(events.at("/groups/0/current").asBoolean()).isFalse();
+        assertThat(events.path("total").asLong()).isEqualTo(total);
+        JsonNode error = via(leader, "failover").query("stats count").json().path("error");
+        assertThat(error.path("code").asString()).isEqualTo("SHARDS_UNAVAILABLE");
+        assertThat(error.path("message").asString()).contains("sg0");
+    }
+}
