@@ -94,12 +94,12 @@ class EqualNodeStreamsE2E {
         assertThat(new NumberedEvents(node.api(), STREAM).stored()).isEqualTo(NumberedEvents.numbers(0, acknowledged.get()));
     }
 
-    /** A graceful restart takes checkpoints, which trim the logs. New members then need snapshots. */
     private void wipeAndRebuild(EqualCluster cluster, Node node) throws IOException {
         node.kill();
         FileSystemUtils.deleteRecursively(cluster.directory().resolve("data").resolve(node.name()));
         EqualCluster.awaitHealthy(node.start().awaitReady(), 3);
 
+        assertThat(node.output()).contains("snapshot fetched and verified");
         await().atMost(TIMEOUT).until(() -> eventsOn(node) == acknowledged.get());
         cluster.node(0).kill();
         await().atMost(TIMEOUT).untilAsserted(() -> assertEachEventIsStoredOnce(node));
