@@ -1,25 +1,30 @@
 package io.lynse.tests.streams;
 
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.TestInstance;
-import io.lynse.testkit.http.Api;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import io.lynse.tests.inprocess.ShardNodes;
-import io.lynse.tests.inprocess.Server;
-import java.nio.file.Path;
-import io.lynse.coordinator.shardclient.NodeAddress;
-import java.util.Map;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.util.Collections;
-import org.junit.jupiter.api.BeforeAll;
-import io.lynse.testkit.http.ApiResponse;
-import org.junit.jupiter.api.AfterAll;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
 /**
  * Log streams through a leading and a standby coordinator. Group {@code sg0} has nodes 0 and 1, and
  * {@code sg1} has node 2. The tests share the cluster, and the later ones stop its nodes.
@@ -37,7 +42,13 @@ class ClusterStreamsIT {
         List<NodeAddress> at = nodes.addresses();
         List<Map<String, ?>> groups =
                 List.of(
-                        Map.of("name", "sg0", "primary", at.get(0).uri(), "replicas", List.of(at.get(1).uri())),
+                        Map.of(
+                                "name",
+                                "sg0",
+                                "primary",
+                                at.get(0).uri(),
+                                "replicas",
+                                List.of(at.get(1).uri())),
                         Map.of("name", "sg1", "primary", at.get(2).uri()));
         leader = StreamCoordinators.start(directory, "c1", groups, at.get(2), "7d");
         StreamCoordinators.awaitStatus(leader.api(), "healthy");
@@ -59,11 +70,16 @@ class ClusterStreamsIT {
     @Test
     @Order(1)
     void statusShowsSkewIfNoEventHasAHost() throws IOException {
-        via(standby, "hostless").sendLines(Collections.nCopies(2000, "no host"), null).orFail("ingest");
+        via(standby, "hostless")
+                .sendLines(Collections.nCopies(2000, "no host"), null)
+                .orFail("ingest");
 
         JsonNode status = StreamCoordinators.status(leader.api());
         assertThat(status.path("index_count").asInt()).isEqualTo(1);
-        assertThat(status.at("/events/groups").valueStream().map(group -> group.path("events").asLong()))
+        assertThat(
+                        status.at("/events/groups")
+                                .valueStream()
+                                .map(group -> group.path("events").asLong()))
                 .containsExactly(0L, 2000L);
         assertThat(status.at("/events/skewed").asBoolean()).isTrue();
         assertThat(status.at("/events/advice").asString()).contains("sg1", "X-Host");
@@ -75,7 +91,9 @@ class ClusterStreamsIT {
         via(standby, "shared").send(0, 100, null).orFail("ingest");
         assertThat(via(leader, "shared").stored()).isEqualTo(NumberedEvents.numbers(0, 100));
         via(leader, "shared").send(0, 100, null).orFail("ingest");
-        assertThat(via(standby, "shared").count()).as("equal lines are separate events").isEqualTo(200);
+        assertThat(via(standby, "shared").count())
+                .as("equal lines are separate events")
+                .isEqualTo(200);
     }
 
     @Test

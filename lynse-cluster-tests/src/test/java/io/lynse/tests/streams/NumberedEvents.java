@@ -1,16 +1,21 @@
 package io.lynse.tests.streams;
 
-import io.lynse.testkit.http.Api;
-import java.util.stream.LongStream;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.util.HashMap;
-import io.lynse.testkit.http.ApiResponse;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
 /** Writes and reads the events of one stream. Each event has its number in the field {@code n}. */
 public record NumberedEvents(Api api, String stream) {
     private static final int HOSTS = 16;
@@ -22,17 +27,25 @@ public record NumberedEvents(Api api, String stream) {
     /** Sends the events from {@code from} to before {@code to}, spread over several hosts. */
     public ApiResponse send(long from, long to, @Nullable String key) throws IOException {
         return sendLines(
-                LongStream.range(from, to).mapToObj(n -> "n=%d host=web-%d".formatted(n, n % HOSTS)).toList(), key);
+                LongStream.range(from, to)
+                        .mapToObj(n -> "n=%d host=web-%d".formatted(n, n % HOSTS))
+                        .toList(),
+                key);
     }
 
     public ApiResponse sendLines(List<String> lines, @Nullable String key) throws IOException {
         var headers = new HashMap<>(Map.of("X-Index", stream));
         if (key != null) headers.put("Idempotency-Key", key);
-        return api.send("POST", "/api/v1/ingest/raw", headers, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+        return api.send(
+                "POST",
+                "/api/v1/ingest/raw",
+                headers,
+                String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
     }
 
     public ApiResponse query(String commands) throws IOException {
-        return api.post("/api/v1/query", Map.of("q", "from " + stream + " | " + commands, "limit", 50_000));
+        return api.post(
+                "/api/v1/query", Map.of("q", "from " + stream + " | " + commands, "limit", 50_000));
     }
 
     public long count() throws IOException {
@@ -43,9 +56,16 @@ public record NumberedEvents(Api api, String stream) {
     public List<Long> stored() throws IOException {
         List<JsonNode> lines =
                 api.post("/api/v1/query/stream", Map.of("q", "from " + stream + " | fields n"))
-                        .orFail("query").text().lines().map(Api.JSON::readTree).toList();
+                        .orFail("query")
+                        .text()
+                        .lines()
+                        .map(Api.JSON::readTree)
+                        .toList();
         assertThat(lines.getLast().has("__meta")).as("the last line: %s", lines.getLast()).isTrue();
-        return lines.subList(0, lines.size() - 1).stream().map(NumberedEvents::number).sorted().toList();
+        return lines.subList(0, lines.size() - 1).stream()
+                .map(NumberedEvents::number)
+                .sorted()
+                .toList();
     }
 
     static long number(JsonNode event) {

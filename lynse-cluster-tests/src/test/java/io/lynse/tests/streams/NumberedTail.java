@@ -1,21 +1,25 @@
 package io.lynse.tests.streams;
 
-import io.lynse.testkit.http.Api;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.io.InputStreamReader;
-import java.io.InputStream;
-import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.time.Duration;
-import java.util.Collections;
-import java.io.BufferedReader;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.http.Api;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
 /** A live tail that collects the numbers of {@link NumberedEvents}. */
 public final class NumberedTail implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -29,7 +33,11 @@ public final class NumberedTail implements AutoCloseable {
     public NumberedTail(NumberedEvents events) throws IOException, InterruptedException {
         URI uri = URI.create(events.api().base() + "/api/v1/tail?q=from+" + events.stream());
         HttpResponse<InputStream> response =
-                events.api().client().send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofInputStream());
+                events.api()
+                        .client()
+                        .send(
+                                HttpRequest.newBuilder(uri).build(),
+                                HttpResponse.BodyHandlers.ofInputStream());
         assertThat(response.statusCode()).isEqualTo(200);
         body = response.body();
         Thread.startVirtualThread(this::read);

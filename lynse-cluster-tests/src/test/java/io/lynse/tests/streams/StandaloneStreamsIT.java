@@ -1,15 +1,20 @@
 package io.lynse.tests.streams;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import io.lynse.tests.inprocess.Server;
-import java.nio.file.Path;
-import java.util.Map;
-import tools.jackson.databind.JsonNode;
-import java.io.IOException;
-import io.lynse.testkit.process.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
 class StandaloneStreamsIT {
     @TempDir Path directory;
 
@@ -33,8 +38,14 @@ class StandaloneStreamsIT {
             assertThat(status.path("index_count").asInt()).isEqualTo(1);
             assertThat(status.path("segment_count").asInt()).isPositive();
         }
-        try (Server node = Server.node(directory, "127.0.0.1", FreePorts.find(1).getFirst(), Map.of("lynse.logs.retention", "1s"))) {
-            await().atMost(Server.TIMEOUT).until(() -> new NumberedEvents(node.api(), "app").count() == 0);
+        try (Server node =
+                Server.node(
+                        directory,
+                        "127.0.0.1",
+                        FreePorts.find(1).getFirst(),
+                        Map.of("lynse.logs.retention", "1s"))) {
+            await().atMost(Server.TIMEOUT)
+                    .until(() -> new NumberedEvents(node.api(), "app").count() == 0);
         }
     }
 }

@@ -1,20 +1,24 @@
 package io.lynse.tests.streams;
 
-import io.lynse.testkit.http.Api;
-import io.lynse.tests.inprocess.Server;
-import java.nio.file.Path;
-import io.lynse.coordinator.shardclient.NodeAddress;
-import java.util.Map;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
-import java.io.IOException;
-import io.lynse.testkit.process.FreePorts;
-import java.time.Duration;
-import io.lynse.coordinator.config.CoordinatorSettings;
-import io.lynse.coordinator.config.ClusterConfigFile;
-import io.lynse.coordinator.config.ClusterConfig;
-import io.lynse.http.auth.ApiKeys;
 import static org.awaitility.Awaitility.await;
+
+import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
 /** Starts coordinators for the tests of this package. */
 final class StreamCoordinators {
     private StreamCoordinators() {}
@@ -24,19 +28,39 @@ final class StreamCoordinators {
      *
      * @param groups the {@code shard_groups} of the cluster file
      */
-    static Server start(Path directory, String id, List<Map<String, ?>> groups, NodeAddress owner, String retention) {
+    static Server start(
+            Path directory,
+            String id,
+            List<Map<String, ?>> groups,
+            NodeAddress owner,
+            String retention) {
         int port = FreePorts.find(1).getFirst();
         ClusterConfig cluster =
                 ClusterConfigFile.parse(
                         directory.resolve("cluster.json"),
-                        Api.JSON.writeValueAsString(Map.of("bucket_count", 64, "shard_groups", groups)));
+                        Api.JSON.writeValueAsString(
+                                Map.of("bucket_count", 64, "shard_groups", groups)));
         var settings =
                 new CoordinatorSettings(
-                        cluster, directory.resolve(id + ".json"), ApiKeys.NONE, id, "http://127.0.0.1:" + port,
-                        Duration.ofSeconds(60), List.of(owner), Server.TIMEOUT);
+                        cluster,
+                        directory.resolve(id + ".json"),
+                        ApiKeys.NONE,
+                        id,
+                        "http://127.0.0.1:" + port,
+                        Duration.ofSeconds(60),
+                        List.of(owner),
+                        Server.TIMEOUT);
         return Server.coordinator(
                 settings,
-                Map.of("server.port", port, "server.address", "127.0.0.1", "lynse.health.interval", "500ms", "lynse.logs.retention", retention));
+                Map.of(
+                        "server.port",
+                        port,
+                        "server.address",
+                        "127.0.0.1",
+                        "lynse.health.interval",
+                        "500ms",
+                        "lynse.logs.retention",
+                        retention));
     }
 
     static JsonNode status(Api api) throws IOException {
@@ -44,6 +68,7 @@ final class StreamCoordinators {
     }
 
     static void awaitStatus(Api api, String expected) {
-        await().atMost(Server.TIMEOUT).until(() -> status(api).path("status").asString().equals(expected));
+        await().atMost(Server.TIMEOUT)
+                .until(() -> status(api).path("status").asString().equals(expected));
     }
 }

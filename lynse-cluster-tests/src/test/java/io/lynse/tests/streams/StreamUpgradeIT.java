@@ -1,17 +1,21 @@
 package io.lynse.tests.streams;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import io.lynse.tests.inprocess.ShardNodes;
-import io.lynse.tests.inprocess.Server;
-import java.nio.file.Path;
-import io.lynse.coordinator.shardclient.NodeAddress;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
-import io.lynse.testkit.http.ApiResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.tests.inprocess.ShardNodes;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
 class StreamUpgradeIT {
     @TempDir Path directory;
 
@@ -22,8 +26,10 @@ class StreamUpgradeIT {
             nodes.stop(1);
             nodes.start(1, Map.of());
             List<NodeAddress> at = nodes.addresses();
-            List<Map<String, ?>> groups = List.of(Map.of("primary", at.get(0).uri()), Map.of("primary", at.get(1).uri()));
-            try (Server coordinator = StreamCoordinators.start(directory, "c", groups, at.get(1), "1s")) {
+            List<Map<String, ?>> groups =
+                    List.of(Map.of("primary", at.get(0).uri()), Map.of("primary", at.get(1).uri()));
+            try (Server coordinator =
+                    StreamCoordinators.start(directory, "c", groups, at.get(1), "1s")) {
                 StreamCoordinators.awaitStatus(coordinator.api(), "healthy");
                 var events = new NumberedEvents(coordinator.api(), "app");
 
@@ -35,10 +41,12 @@ class StreamUpgradeIT {
 
                 nodes.stop(0);
                 nodes.start(0, Map.of());
-                await().atMost(Server.TIMEOUT).until(() -> events.send(0, 100, "first").status() == 200);
+                await().atMost(Server.TIMEOUT)
+                        .until(() -> events.send(0, 100, "first").status() == 200);
 
                 await().atMost(Server.TIMEOUT).until(() -> events.count() == 0);
-                assertThat(StreamCoordinators.status(coordinator.api()).path("index_count").asInt()).isEqualTo(1);
+                assertThat(StreamCoordinators.status(coordinator.api()).path("index_count").asInt())
+                        .isEqualTo(1);
             }
         }
     }

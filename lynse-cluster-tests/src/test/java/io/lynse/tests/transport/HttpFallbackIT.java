@@ -1,7 +1,5 @@
 package io.lynse.tests.transport;
 
-import io.lynse.tests.streams.NumberedEvents;
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.StatusProblems;
 import io.lynse.tests.linearizability.ProxyLink.FailureMode;
+import io.lynse.tests.streams.NumberedEvents;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,8 @@ class HttpFallbackIT {
         try {
             await().atMost(TIMEOUT).until(() -> cluster.transport().equals("http"));
             events.sendLines(lines.subList(11, 12), null).orFail("ingest");
-            assertThat(events.query("head 100").orFail("query").json().at("/data/events")).hasSize(12);
+            assertThat(events.query("head 100").orFail("query").json().at("/data/events"))
+                    .hasSize(12);
         } finally {
             cluster.grpcProxy.heal(mode);
         }

@@ -1,14 +1,17 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.http.shards.StreamDistribution;
-import io.lynse.http.shards.StreamCensus;
-import org.springframework.web.bind.annotation.RestController;
-import org.jspecify.annotations.Nullable;
-import io.lynse.coordinator.metadata.MetadataAuthority;
-import java.util.Map;
-import org.springframework.web.bind.annotation.GetMapping;
-import io.lynse.metadata.ClusterImage;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.http.shards.StreamCensus;
+import io.lynse.http.shards.StreamDistribution;
+import io.lynse.metadata.ClusterImage;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import java.util.Map;
+
 /**
  * Serves {@code /api/v1/cluster/status} from this coordinator's own observations, so the route also
  * works without a leader or a quorum.
@@ -25,7 +28,11 @@ final class ClusterSummaryController {
      *
      * @param hosts null unless the cluster consists of equal nodes
      */
-    ClusterSummaryController(MetadataAuthority authority, ClusterHealth health, StreamCensus streams, @Nullable HostStatusJson hosts) {
+    ClusterSummaryController(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            StreamCensus streams,
+            @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
         this.streams = streams;
@@ -39,7 +46,8 @@ final class ClusterSummaryController {
         Map<String, Object> data =
                 hosts != null
                         ? hosts.describe()
-                        : GroupStatusJson.describe(image, health, authority.quorumHealth().hasQuorum());
+                        : GroupStatusJson.describe(
+                                image, health, authority.quorumHealth().hasQuorum());
         distribution.addTo(data, image.collections().size());
         return Map.of("data", data);
     }

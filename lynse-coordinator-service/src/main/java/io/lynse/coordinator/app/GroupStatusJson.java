@@ -1,15 +1,17 @@
 package io.lynse.coordinator.app;
 
-import io.lynse.metadata.ShardGroupImage;
-import io.lynse.coordinator.health.NodeStatus;
-import io.lynse.metadata.MemberImage;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.lynse.coordinator.health.GroupStatus;
-import io.lynse.metadata.ClusterImage;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.NodeStatus;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * Describes a cluster of shard nodes for {@link ClusterSummaryController}. Each node hosts one
  * member, and no shard node can be the leader.
@@ -17,7 +19,8 @@ import java.util.ArrayList;
 final class GroupStatusJson {
     private GroupStatusJson() {}
 
-    static Map<String, Object> describe(ClusterImage image, ClusterHealth health, boolean hasQuorum) {
+    static Map<String, Object> describe(
+            ClusterImage image, ClusterHealth health, boolean hasQuorum) {
         var nodes = new ArrayList<Map<String, Object>>();
         boolean down = false;
         boolean degraded = !hasQuorum;
@@ -27,7 +30,11 @@ final class GroupStatusJson {
                 boolean up = health.node(member.uri()).filter(NodeStatus::isHealthy).isPresent();
                 boolean inSync = group.activeMembers().contains(member);
                 degraded |= !up || !inSync;
-                nodes.add(node(member, !up ? "down" : inSync ? "up" : "joining", member.equals(group.primary())));
+                nodes.add(
+                        node(
+                                member,
+                                !up ? "down" : inSync ? "up" : "joining",
+                                member.equals(group.primary())));
             }
         }
         var data = new LinkedHashMap<String, Object>();

@@ -18,7 +18,6 @@ import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.ShardGroupId;
 
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -66,7 +66,10 @@ public final class ClusterHealth {
         formatLevels.keySet().removeIf(uris);
     }
 
-    /** Returns the format level in a member's last report, even if it is down, or empty if it has never reported. */
+    /**
+     * Returns the format level in a member's last report, even if it is down, or empty if it has
+     * never reported.
+     */
     public Optional<Integer> formatLevel(String uri) {
         return Optional.ofNullable(formatLevels.get(uri));
     }

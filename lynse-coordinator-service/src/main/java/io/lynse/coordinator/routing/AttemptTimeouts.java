@@ -1,6 +1,7 @@
 package io.lynse.coordinator.routing;
 
 import io.lynse.model.Deadline;
+
 import java.time.Duration;
 
 /**

@@ -149,7 +149,8 @@ final class GroupReads {
             }
             request.recordFailure(failure);
             if (attemptTimeout.longRunning() && !hasFailed) {
-                // The first attempt may have run for minutes, so the wait for a failover starts here.
+                // The first attempt may have run for minutes, so the wait for a failover starts
+                // here.
                 readDeadline = deadline.atMost(timeouts.reads());
                 promotionDeadline = deadline.atMost(timeouts.promotion());
             }
@@ -214,7 +215,7 @@ final class GroupReads {
                             new GroupFence(group.id(), fence.epoch()),
                             member.uri(),
                             replaceable ? Needs.ANY_MEMBER : Needs.THIS_MEMBER,
-longRunning,
+                            longRunning,
                             node -> attempt.run(node, fence, attemptDeadline));
             counts.recordServed(member.equals(group.primary()));
             return new Outcome.Succeeded<>(result);

@@ -77,7 +77,12 @@ final class NodeCaller implements AutoCloseable {
     }
 
     /** Makes one call. If it is {@code longRunning}, its duration never triggers an early probe. */
-    <T> T call(GroupFence fence, String uri, Needs needs, boolean longRunning, Function<ShardClient, T> call) {
+    <T> T call(
+            GroupFence fence,
+            String uri,
+            Needs needs,
+            boolean longRunning,
+            Function<ShardClient, T> call) {
         ShardClient node = shards.at(uri);
         return inFlight.run(
                 new Call(fence, uri, node.transport(), needs, longRunning),

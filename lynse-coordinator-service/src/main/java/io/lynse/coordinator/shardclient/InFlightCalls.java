@@ -38,7 +38,8 @@ public final class InFlightCalls {
      * @param transport the transport of the call
      * @param longRunning whether the call may take long on a healthy node
      */
-    public record Call(GroupFence fence, String uri, Transport transport, Needs needs, boolean longRunning) {}
+    public record Call(
+            GroupFence fence, String uri, Transport transport, Needs needs, boolean longRunning) {}
 
     /** The members that a call needs in order to succeed. */
     public enum Needs {
@@ -77,7 +78,10 @@ public final class InFlightCalls {
         }
     }
 
-    /** Returns the addresses of the nodes that have had a normally short call in flight for at least this long. */
+    /**
+     * Returns the addresses of the nodes that have had a normally short call in flight for at least
+     * this long.
+     */
     public Set<String> nodesWithCallsOlderThan(Duration time) {
         long since = System.nanoTime() - time.toNanos();
         return inFlight.stream()

@@ -70,7 +70,9 @@ public record NodeReport(
         Map<String, String> unreachableMembers,
         long staleCalls,
         Epoch lastEpoch,
-        boolean unverified, int formatLevel, boolean hasStreams) {
+        boolean unverified,
+        int formatLevel,
+        boolean hasStreams) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -107,6 +109,8 @@ public record NodeReport(
                                         (_, later) -> later)),
                 reply.getStaleCalls(),
                 new Epoch(reply.getLastEpoch()),
-                reply.getUnverified(), reply.getFormatLevel(), reply.getHasStreams());
+                reply.getUnverified(),
+                reply.getFormatLevel(),
+                reply.getHasStreams());
     }
 }

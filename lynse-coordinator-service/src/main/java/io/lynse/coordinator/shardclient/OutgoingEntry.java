@@ -1,8 +1,5 @@
 package io.lynse.coordinator.shardclient;
 
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestEntries;
-import io.lynse.wire.v1.ExpireBlocks;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
@@ -13,6 +10,8 @@ import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.query.event.IngestEntries;
+import io.lynse.query.event.IngestPart;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
@@ -22,6 +21,7 @@ import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.ExpireBlocks;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.UpdateCollection;
 
@@ -133,7 +133,9 @@ public final class OutgoingEntry {
 
     /** Creates an entry that drops the blocks whose newest event arrived before the given time. */
     public static OutgoingEntry expireBlocks(long arrivedBeforeMillis) {
-        return new OutgoingEntry(EntryType.EXPIRE_BLOCKS, ExpireBlocks.newBuilder().setArrivedBeforeMillis(arrivedBeforeMillis).build());
+        return new OutgoingEntry(
+                EntryType.EXPIRE_BLOCKS,
+                ExpireBlocks.newBuilder().setArrivedBeforeMillis(arrivedBeforeMillis).build());
     }
 
     public static OutgoingEntry createDatabase(String database) {

@@ -1,8 +1,6 @@
 package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
-import io.lynse.wire.v1.QueryEventsReply;
-import io.lynse.wire.v1.QueryEventsRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Status;
@@ -44,6 +42,8 @@ import io.lynse.wire.v1.IndexReport;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
 import io.lynse.wire.v1.ProbeRequest;
+import io.lynse.wire.v1.QueryEventsReply;
+import io.lynse.wire.v1.QueryEventsRequest;
 import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
@@ -302,9 +302,12 @@ public final class ShardClient {
                     try {
                         ByteBuffer reply =
                                 ChunkedDownload.readAll(
-                                        stubWithDeadline(deadline).queryEvents(request), RequestMemory.unbounded());
+                                        stubWithDeadline(deadline).queryEvents(request),
+                                        RequestMemory.unbounded());
                         ByteBuffer response =
-                                BulkMessage.split(reply, QueryEventsReply.RESPONSE_FIELD_NUMBER).parts().getFirst();
+                                BulkMessage.split(reply, QueryEventsReply.RESPONSE_FIELD_NUMBER)
+                                        .parts()
+                                        .getFirst();
                         var bytes = new byte[response.remaining()];
                         response.get(bytes);
                         return Optional.of(bytes);

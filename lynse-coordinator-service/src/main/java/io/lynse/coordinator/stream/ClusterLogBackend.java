@@ -1,32 +1,34 @@
 package io.lynse.coordinator.stream;
 
-import io.lynse.coordinator.write.WritePreparation;
-import io.lynse.metadata.Topology;
-import io.lynse.model.cluster.ShardGroupId;
-import java.util.Set;
-import io.lynse.http.shards.RetentionLoop;
-import io.lynse.memory.RequestMemory;
-import io.lynse.model.RequestId;
-import io.lynse.query.api.QueryShard;
-import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
-import java.util.Map;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
+import io.lynse.coordinator.write.WritePreparation;
 import io.lynse.error.LynseError;
 import io.lynse.http.backend.LogBackend;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.lynse.coordinator.lease.Leadership;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestEntries;
-import io.lynse.coordinator.health.GroupStatus;
-import io.lynse.coordinator.routing.GroupCalls;
-import java.time.Duration;
-import io.lynse.model.Deadline;
-import java.util.stream.Collectors;
+import io.lynse.http.shards.RetentionLoop;
+import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
-import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.metadata.Topology;
+import io.lynse.model.Deadline;
+import io.lynse.model.RequestId;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.IngestEntries;
+import io.lynse.query.event.IngestPart;
+
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
  * Stores and reads log events on the shard groups. Every coordinator serves these requests from its
  * own image. Only retention needs the lease.
@@ -48,7 +50,11 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
      * @param blockBytesMax the raw bytes at which a stream's block is sealed
      */
     public ClusterLogBackend(
-            MetadataAuthority authority, GroupCalls groups, ClusterHealth health, Leadership leadership, long blockBytesMax) {
+            MetadataAuthority authority,
+            GroupCalls groups,
+            ClusterHealth health,
+            Leadership leadership,
+            long blockBytesMax) {
         this.authority = authority;
         this.groups = groups;
         this.health = health;
@@ -64,12 +70,16 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
 
     @Override
     public List<QueryShard> shards() {
-        return groupIds().stream().<QueryShard>map(id -> new GroupQueryShard(id, groups, support)).toList();
+        return groupIds().stream()
+                .<QueryShard>map(id -> new GroupQueryShard(id, groups, support))
+                .toList();
     }
 
     /** Returns false if the last probes found no working primary in the group. */
     public boolean isAvailable(QueryShard shard) {
-        return health.group(new ShardGroupId(shard.name())).map(GroupStatus::hasPrimary).orElse(true);
+        return health.group(new ShardGroupId(shard.name()))
+                .map(GroupStatus::hasPrimary)
+                .orElse(true);
     }
 
     /** Without a topology, groups can differ in size, and the smallest one counts. */
@@ -78,7 +88,10 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
         ClusterImage image = authority.image();
         Topology topology = image.topology();
         if (topology != null) return topology.replicationFactor();
-        return image.groups().values().stream().mapToInt(group -> group.members().size()).min().orElseThrow();
+        return image.groups().values().stream()
+                .mapToInt(group -> group.members().size())
+                .min()
+                .orElseThrow();
     }
 
     @Override
@@ -87,16 +100,34 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
         List<ShardGroupId> ids = groupIds();
         Map<ShardGroupId, List<IngestPart>> partsByGroup =
                 ingest.parts().stream()
-                        .collect(Collectors.groupingBy(part -> ids.get(part.shard()), LinkedHashMap::new, Collectors.toList()));
+                        .collect(
+                                Collectors.groupingBy(
+                                        part -> ids.get(part.shard()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
         support.require(partsByGroup.keySet(), deadline);
-        var entries = new IngestEntries(ingest.parts(), ingest.arrivalMillis(), ingest.key(), ingest.digest(), blockBytesMax);
+        var entries =
+                new IngestEntries(
+                        ingest.parts(),
+                        ingest.arrivalMillis(),
+                        ingest.key(),
+                        ingest.digest(),
+                        blockBytesMax);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         var failures = new ArrayList<LynseError>();
         for (GroupCalls.Result<Integer> result :
                 groups.inParallel(
                         List.copyOf(partsByGroup.entrySet()),
-                        each -> memory.whileRetained(() -> appendInOrder(each.getKey(), each.getValue(), entries, deadline)))) {
-            if (result instanceof GroupCalls.Result.Failed<Integer>(LynseError error)) failures.add(error);
+                        each ->
+                                memory.whileRetained(
+                                        () ->
+                                                appendInOrder(
+                                                        each.getKey(),
+                                                        each.getValue(),
+                                                        entries,
+                                                        deadline)))) {
+            if (result instanceof GroupCalls.Result.Failed<Integer>(LynseError error))
+                failures.add(error);
         }
         if (!failures.isEmpty()) throw entries.failure(failures);
     }
@@ -106,13 +137,15 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
      * is then rejected before it stores an event, whichever groups its events belong to.
      */
     private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
-        ShardGroupId home = ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), ids.size()));
+        ShardGroupId home =
+                ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), ids.size()));
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
         WritePreparation.step(() -> write(home, entry, deadline));
     }
 
     /** Stops at the first failure, and otherwise returns the number of parts. */
-    private int appendInOrder(ShardGroupId group, List<IngestPart> parts, IngestEntries entries, Deadline deadline) {
+    private int appendInOrder(
+            ShardGroupId group, List<IngestPart> parts, IngestEntries entries, Deadline deadline) {
         for (IngestPart part : parts) {
             write(group, OutgoingEntry.appendEvents(entries, part), deadline);
             entries.markStored(part);
@@ -122,7 +155,11 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     }
 
     private long write(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
-        return groups.write(group, ATTEMPT_TIMEOUT, deadline, (node, fence, attempt) -> node.append(fence, entry, attempt));
+        return groups.write(
+                group,
+                ATTEMPT_TIMEOUT,
+                deadline,
+                (node, fence, attempt) -> node.append(fence, entry, attempt));
     }
 
     @Override
@@ -131,7 +168,9 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
         return shards().stream().filter(this::isAvailable).toList();
     }
 
-    /** The entry is not fenced by the lease, because a late one drops only blocks that have expired. */
+    /**
+     * The entry is not fenced by the lease, because a late one drops only blocks that have expired.
+     */
     @Override
     public void expire(QueryShard shard, long arrivedBeforeMillis, Deadline deadline) {
         var group = new ShardGroupId(shard.name());

@@ -1,14 +1,16 @@
 package io.lynse.coordinator.stream;
 
-import io.lynse.model.cluster.ShardGroupId;
-import io.lynse.coordinator.shardclient.ShardClient;
-import io.lynse.model.ReadContext;
-import io.lynse.query.api.QueryShard;
-import io.lynse.coordinator.routing.GroupCalls;
-import io.lynse.model.Deadline;
 import io.lynse.coordinator.routing.AttemptTimeouts;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.ShardClient;
+import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.query.api.QueryShard;
+
 /** Runs the requests of the query engine on one shard group, with retries on its other members. */
-record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate support) implements QueryShard {
+record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate support)
+        implements QueryShard {
     @Override
     public String name() {
         return group.value();
@@ -23,7 +25,10 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate 
         ReadContext context = ReadContext.defaults();
         byte[] response = read(request, context, deadline);
         if (context.unconfirmed().isEmpty()) return response;
-        return read(request, new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY), deadline);
+        return read(
+                request,
+                new ReadContext(ReadContext.Consistency.STRONG, ReadContext.From.PRIMARY),
+                deadline);
     }
 
     private byte[] read(byte[] request, ReadContext context, Deadline deadline) {
@@ -33,7 +38,8 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate 
                 context,
                 deadline,
                 (node, fence, attempt) ->
-                        node.queryEvents(fence, request, attempt).orElseGet(() -> responseOfOldVersion(node)));
+                        node.queryEvents(fence, request, attempt)
+                                .orElseGet(() -> responseOfOldVersion(node)));
     }
 
     private byte[] responseOfOldVersion(ShardClient node) {

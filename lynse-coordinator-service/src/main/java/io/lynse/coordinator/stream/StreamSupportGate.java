@@ -1,14 +1,16 @@
 package io.lynse.coordinator.stream;
 
-import io.lynse.model.cluster.ShardGroupId;
-import java.util.Set;
-import io.lynse.coordinator.metadata.MetadataAuthority;
-import io.lynse.error.LynseException;
-import io.lynse.error.LynseError;
-import java.time.Duration;
-import io.lynse.model.Deadline;
-import io.lynse.metadata.ClusterImage;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.ShardGroupId;
+
+import java.time.Duration;
+import java.util.Set;
+
 /** Applies {@link StreamSupportPolicy} to the latest probe results. Thread-safe. */
 final class StreamSupportGate {
     /** Covers the first probes of a coordinator or a member that has just started. */
@@ -45,11 +47,13 @@ final class StreamSupportGate {
         Deadline wait = deadline.atMost(REPORT_WAIT);
         while (true) {
             ClusterImage image = authority.image();
-            switch (StreamSupportPolicy.decide(image.groups().values(), targets, hasStreams(), health::formatLevel)) {
+            switch (StreamSupportPolicy.decide(
+                    image.groups().values(), targets, hasStreams(), health::formatLevel)) {
                 case StreamSupportPolicy.Verdict.Supported() -> {
                     return;
                 }
-                case StreamSupportPolicy.Verdict.Outdated(ShardGroupId group, String uri) -> throw outdated(group, uri);
+                case StreamSupportPolicy.Verdict.Outdated(ShardGroupId group, String uri) ->
+                        throw outdated(group, uri);
                 case StreamSupportPolicy.Verdict.Unreported(ShardGroupId group, String uri) -> {
                     if (wait.passed() || Thread.currentThread().isInterrupted()) {
                         throw unavailable(
@@ -64,7 +68,8 @@ final class StreamSupportGate {
 
     static LynseException outdated(ShardGroupId group, String uri) {
         return unavailable(
-                "%s of shard group %s runs a version without log streams; upgrade that node".formatted(uri, group));
+                "%s of shard group %s runs a version without log streams; upgrade that node"
+                        .formatted(uri, group));
     }
 
     private static LynseException unavailable(String reason) {

@@ -1,17 +1,19 @@
 package io.lynse.coordinator.stream;
 
-import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.cluster.ShardGroupId;
-import java.util.Set;
-import java.util.Optional;
 import io.lynse.metadata.MemberImage;
-import java.util.function.Function;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.ShardGroupId;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
 /**
  * Decides whether stream entries may be sent. A member of an older version stops when it receives
  * one, so the first entry waits until the whole cluster is upgraded. After that, a member that has
- * never reported must not block ingest, because a restarted coordinator knows nothing about a member
- * that is down.
+ * never reported must not block ingest, because a restarted coordinator knows nothing about a
+ * member that is down.
  */
 final class StreamSupportPolicy {
     private StreamSupportPolicy() {}
@@ -46,7 +48,8 @@ final class StreamSupportPolicy {
                 if (level.isPresent() && level.get() < FormatLevel.STREAMS) {
                     return new Verdict.Outdated(group.id(), member.uri());
                 }
-                if (level.isEmpty() && !hasStreams) verdict = new Verdict.Unreported(group.id(), member.uri());
+                if (level.isEmpty() && !hasStreams)
+                    verdict = new Verdict.Unreported(group.id(), member.uri());
             }
         }
         return verdict;

@@ -1,6 +1,5 @@
 package io.lynse.coordinator.failover;
 
-import io.lynse.model.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -17,6 +16,7 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ReplicaImage;
 import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -587,7 +587,9 @@ class FailoverPolicyTest {
                         Map.of(),
                         0,
                         new Epoch(7),
-                        false, FormatLevel.STREAMS, false),
+                        false,
+                        FormatLevel.STREAMS,
+                        false),
                 new Epoch(7),
                 DETECTION);
     }

@@ -1,12 +1,12 @@
 package io.lynse.coordinator.health;
 
-import io.lynse.model.FormatLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.DataIntegrity;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
@@ -154,7 +154,9 @@ class NodeStatusTest {
                         Map.of(),
                         0,
                         Epoch.NONE,
-                        false, FormatLevel.STREAMS, false),
+                        false,
+                        FormatLevel.STREAMS,
+                        false),
                 "");
     }
 }

@@ -1,18 +1,22 @@
 package io.lynse.coordinator.stream;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lynse.coordinator.stream.StreamSupportPolicy.Verdict;
-import org.junit.jupiter.api.Test;
-import io.lynse.metadata.ShardGroupImage;
-import io.lynse.model.cluster.ShardGroupId;
-import java.util.Set;
-import java.util.Optional;
 import io.lynse.metadata.MemberImage;
-import java.util.Map;
-import io.lynse.model.cluster.Lsn;
-import java.util.List;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 class StreamSupportPolicyTest {
     private static final ShardGroupImage FIRST = group("sg0", "a");
     private static final ShardGroupImage SECOND = group("sg1", "b");
@@ -20,25 +24,39 @@ class StreamSupportPolicyTest {
     private static final int CURRENT = FormatLevel.STREAMS;
 
     private static ShardGroupImage group(String name, String primary) {
-        return new ShardGroupImage(new ShardGroupId(name), new MemberImage(primary, null), new Epoch(1), 1, List.of(), Lsn.NONE);
+        return new ShardGroupImage(
+                new ShardGroupId(name),
+                new MemberImage(primary, null),
+                new Epoch(1),
+                1,
+                List.of(),
+                Lsn.NONE);
     }
 
-    private static Verdict decide(ShardGroupImage target, boolean hasStreams, Map<String, Integer> levels) {
+    private static Verdict decide(
+            ShardGroupImage target, boolean hasStreams, Map<String, Integer> levels) {
         return StreamSupportPolicy.decide(
-                List.of(FIRST, SECOND), Set.of(target.id()), hasStreams, uri -> Optional.ofNullable(levels.get(uri)));
+                List.of(FIRST, SECOND),
+                Set.of(target.id()),
+                hasStreams,
+                uri -> Optional.ofNullable(levels.get(uri)));
     }
 
     @Test
     void theFirstEntryNeedsEveryMemberOfEveryGroup() {
-        assertThat(decide(FIRST, false, Map.of("a", CURRENT, "b", CURRENT))).isEqualTo(new Verdict.Supported());
-        assertThat(decide(FIRST, false, Map.of("a", CURRENT))).isEqualTo(new Verdict.Unreported(SECOND.id(), "b"));
-        assertThat(decide(FIRST, false, Map.of("b", OLD))).isEqualTo(new Verdict.Outdated(SECOND.id(), "b"));
+        assertThat(decide(FIRST, false, Map.of("a", CURRENT, "b", CURRENT)))
+                .isEqualTo(new Verdict.Supported());
+        assertThat(decide(FIRST, false, Map.of("a", CURRENT)))
+                .isEqualTo(new Verdict.Unreported(SECOND.id(), "b"));
+        assertThat(decide(FIRST, false, Map.of("b", OLD)))
+                .isEqualTo(new Verdict.Outdated(SECOND.id(), "b"));
     }
 
     @Test
     void onceAStreamExistsOnlyAnOldMemberOfATargetGroupBlocks() {
         assertThat(decide(SECOND, true, Map.of())).isEqualTo(new Verdict.Supported());
         assertThat(decide(FIRST, true, Map.of("b", OLD))).isEqualTo(new Verdict.Supported());
-        assertThat(decide(SECOND, true, Map.of("b", OLD))).isEqualTo(new Verdict.Outdated(SECOND.id(), "b"));
+        assertThat(decide(SECOND, true, Map.of("b", OLD)))
+                .isEqualTo(new Verdict.Outdated(SECOND.id(), "b"));
     }
 }

@@ -39,7 +39,8 @@ public interface LogBackend {
      * Every such error names the setting, whether the coordinator or the primary has detected it.
      */
     static boolean isShortOfReplicas(LynseError error) {
-        return (error instanceof LynseError.Unavailable || error instanceof LynseError.OutcomeUnknown)
+        return (error instanceof LynseError.Unavailable
+                        || error instanceof LynseError.OutcomeUnknown)
                 && error.message().contains("min_active_members");
     }
 

@@ -1,24 +1,28 @@
 package io.lynse.http.shards;
 
-import java.util.concurrent.RejectedExecutionException;
-import io.lynse.query.source.StreamSummary;
-import java.util.Set;
-import io.lynse.query.api.QueryShard;
-import io.lynse.query.api.QueryException;
 import io.lynse.error.LynseException;
-import java.util.function.LongSupplier;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.List;
-import java.time.Instant;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.time.Duration;
 import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.source.StreamSummary;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+
 /**
- * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a group
- * that has an expired block. Groups are checked independently, so an unavailable one delays no other.
+ * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a
+ * group that has an expired block. Groups are checked independently, so an unavailable one delays
+ * no other.
  */
 public final class RetentionLoop implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RetentionLoop.class);
@@ -41,9 +45,11 @@ public final class RetentionLoop implements AutoCloseable {
     private final LongSupplier clockMillis;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads =
-            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("lynse-retention-", 0).factory());
+            Executors.newThreadPerTaskExecutor(
+                    Thread.ofVirtual().name("lynse-retention-", 0).factory());
 
-    public RetentionLoop(Target target, StreamSizes sizes, Duration retention, LongSupplier clockMillis) {
+    public RetentionLoop(
+            Target target, StreamSizes sizes, Duration retention, LongSupplier clockMillis) {
         this.target = target;
         this.sizes = sizes;
         this.retention = retention;
@@ -56,7 +62,10 @@ public final class RetentionLoop implements AutoCloseable {
 
     private void run() {
         long intervalMillis =
-                Math.clamp(retention.toMillis() / 20, INTERVAL_MIN.toMillis(), INTERVAL_MAX.toMillis());
+                Math.clamp(
+                        retention.toMillis() / 20,
+                        INTERVAL_MIN.toMillis(),
+                        INTERVAL_MAX.toMillis());
         try {
             while (true) {
                 Thread.sleep(intervalMillis);
@@ -74,7 +83,8 @@ public final class RetentionLoop implements AutoCloseable {
                     try {
                         check(shard);
                     } catch (LynseException | QueryException unavailable) {
-                        // The health monitor reports unavailable groups, and the next round retries.
+                        // The health monitor reports unavailable groups, and the next round
+                        // retries.
                         log.atDebug()
                                 .addKeyValue("group", shard.name())
                                 .addKeyValue("reason", unavailable.getMessage())

@@ -1,20 +1,22 @@
 package io.lynse.http.shards;
 
-import java.util.function.Supplier;
-import io.lynse.query.source.StreamSummary;
-import io.lynse.query.api.QueryShard;
-import io.lynse.query.api.QueryException;
-import java.util.function.Predicate;
-import java.util.Map;
 import io.lynse.error.LynseException;
-import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.time.Duration;
 import io.lynse.model.Deadline;
-import java.util.concurrent.ConcurrentHashMap;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.source.StreamSummary;
+
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
 /**
  * Counts the streams, segments and events of all shard groups for the cluster status. The status
  * must stay fast during an outage, so a group that does not respond promptly keeps its last known
@@ -35,7 +37,8 @@ public final class StreamCensus {
     /**
      * Creates the census.
      *
-     * @param isAvailable returns false for a group that is known to be down, which is then not called
+     * @param isAvailable returns false for a group that is known to be down, which is then not
+     *     called
      */
     public StreamCensus(
             Supplier<List<QueryShard>> shards,
@@ -53,10 +56,12 @@ public final class StreamCensus {
         Deadline deadline = Deadline.after(TIMEOUT);
         var reads = new ArrayList<Future<StreamDistribution.GroupStreams>>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (QueryShard shard : shards.get()) reads.add(threads.submit(() -> read(shard, deadline)));
+            for (QueryShard shard : shards.get())
+                reads.add(threads.submit(() -> read(shard, deadline)));
         }
         return new StreamDistribution(
-                reads.stream().map(Future::resultNow).toList(), partitionWithoutHost % reads.size());
+                reads.stream().map(Future::resultNow).toList(),
+                partitionWithoutHost % reads.size());
     }
 
     private StreamDistribution.GroupStreams read(QueryShard shard, Deadline deadline) {

@@ -1,13 +1,15 @@
 package io.lynse.http.shards;
 
 import io.lynse.query.source.StreamSummary;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.Comparator;
+
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * How the stored events are spread over the shard groups.
  *
@@ -59,14 +61,17 @@ public record StreamDistribution(List<GroupStreams> groups, int shardWithoutHost
         if (total < SKEW_EVENTS_MIN || !groups.stream().allMatch(GroupStreams::current)) {
             return Optional.empty();
         }
-        GroupStreams largest = Collections.max(groups, Comparator.comparingLong(GroupStreams::events));
+        GroupStreams largest =
+                Collections.max(groups, Comparator.comparingLong(GroupStreams::events));
         if (largest.events() * (groups.size() - 1) <= SKEW_FACTOR * (total - largest.events())) {
             return Optional.empty();
         }
         String remedy =
                 largest.name().equals(groups.get(shardWithoutHost).name())
-                        ? "Events are sharded by host, and this group receives all events without a host. Send the X-Host header, or a host field in each event."
-                        : "Events are sharded by host, and a few hosts send most of them. Use more distinct host values, such as one per container.";
+                        ? "Events are sharded by host, and this group receives all events without a"
+                                + " host. Send the X-Host header, or a host field in each event."
+                        : "Events are sharded by host, and a few hosts send most of them. Use more"
+                                + " distinct host values, such as one per container.";
         return Optional.of(
                 "Shard group %s has %d%% of the events. %s"
                         .formatted(largest.name(), 100 * largest.events() / total, remedy));

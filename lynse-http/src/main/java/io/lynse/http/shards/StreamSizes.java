@@ -1,10 +1,12 @@
 package io.lynse.http.shards;
 
+import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.source.StreamSummary;
-import io.lynse.query.api.QueryShard;
+
 import java.util.List;
-import io.lynse.model.Deadline;
+
 /** Reads the sizes of the streams of one shard group. */
 public interface StreamSizes {
     /**
@@ -18,8 +20,9 @@ public interface StreamSizes {
     static StreamSizes byQuery() {
         long memoryBytesMax = 16 << 20; // far more than the summaries of all streams
         return (shard, deadline) ->
-                new DistributedQueries(() -> List.of(shard), memoryBytesMax).streams(deadline).stream()
-                        .flatMap(group -> group.streams().stream())
-                        .toList();
+                new DistributedQueries(() -> List.of(shard), memoryBytesMax)
+                        .streams(deadline).stream()
+                                .flatMap(group -> group.streams().stream())
+                                .toList();
     }
 }

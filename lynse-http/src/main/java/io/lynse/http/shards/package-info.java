@@ -1,4 +1,7 @@
-/** Periodic and status operations on all shard groups, which a standalone node and a coordinator share: retention, and the distribution of the events. */
+/**
+ * Periodic and status operations on all shard groups, which a standalone node and a coordinator
+ * share: retention, and the distribution of the events.
+ */
 @NullMarked
 package io.lynse.http.shards;
 

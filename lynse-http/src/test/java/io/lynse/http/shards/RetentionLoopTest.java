@@ -1,13 +1,17 @@
 package io.lynse.http.shards;
 
-import org.junit.jupiter.api.Test;
-import io.lynse.query.source.StreamSummary;
-import io.lynse.query.api.QueryShard;
-import java.util.List;
-import java.time.Duration;
-import io.lynse.model.Deadline;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.source.StreamSummary;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
 class RetentionLoopTest {
     private static final long NOW_MILLIS = 100_000;
 
@@ -38,7 +42,12 @@ class RetentionLoopTest {
     private static List<Long> cutoffsFor(long oldestArrivalMillis) {
         var shard = new RecordingShard();
         var stream = new StreamSummary("main", 1, 0, 0, 0, 1, 1, 0, 0, oldestArrivalMillis);
-        try (var loop = new RetentionLoop(shard, (_, _) -> List.of(stream), Duration.ofSeconds(5), () -> NOW_MILLIS)) {
+        try (var loop =
+                new RetentionLoop(
+                        shard,
+                        (_, _) -> List.of(stream),
+                        Duration.ofSeconds(5),
+                        () -> NOW_MILLIS)) {
             loop.check(shard);
         }
         return shard.cutoffs;

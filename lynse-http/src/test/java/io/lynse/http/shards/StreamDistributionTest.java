@@ -1,19 +1,29 @@
 package io.lynse.http.shards;
 
-import org.junit.jupiter.api.Test;
-import io.lynse.query.source.StreamSummary;
-import java.util.List;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.query.source.StreamSummary;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.List;
+
 class StreamDistributionTest {
-    private static StreamDistribution.GroupStreams group(String name, long events, boolean current) {
+    private static StreamDistribution.GroupStreams group(
+            String name, long events, boolean current) {
         return new StreamDistribution.GroupStreams(
                 name, List.of(new StreamSummary("main", events, 0, 0, 0, 1, 2, 0, 0, 0)), current);
     }
 
     /** Group {@code g1} receives the events without a host. */
     private static StreamDistribution of(long first, long second, long third) {
-        return new StreamDistribution(List.of(group("g0", first, true), group("g1", second, true), group("g2", third, true)), 1);
+        return new StreamDistribution(
+                List.of(
+                        group("g0", first, true),
+                        group("g1", second, true),
+                        group("g2", third, true)),
+                1);
     }
 
     @Test
@@ -27,7 +37,9 @@ class StreamDistributionTest {
     @Test
     void skewStartsAboveThreeTimesTheAverageOfTheOtherGroups() {
         assertThat(of(3000, 1000, 1000).skewAdvice()).isEmpty();
-        assertThat(of(3001, 1000, 1000).skewAdvice().orElseThrow()).contains("g0", "60%").doesNotContain("X-Host");
+        assertThat(of(3001, 1000, 1000).skewAdvice().orElseThrow())
+                .contains("g0", "60%")
+                .doesNotContain("X-Host");
     }
 
     @Test
@@ -38,7 +50,12 @@ class StreamDistributionTest {
     @Test
     void fewEventsOneGroupAndUnknownCountsAreNotSkew() {
         assertThat(of(999, 0, 0).skewAdvice()).isEmpty();
-        assertThat(new StreamDistribution(List.of(group("g0", 5000, true)), 0).skewAdvice()).isEmpty();
-        assertThat(new StreamDistribution(List.of(group("g0", 5000, true), group("g1", 0, false)), 0).skewAdvice()).isEmpty();
+        assertThat(new StreamDistribution(List.of(group("g0", 5000, true)), 0).skewAdvice())
+                .isEmpty();
+        assertThat(
+                        new StreamDistribution(
+                                        List.of(group("g0", 5000, true), group("g1", 0, false)), 0)
+                                .skewAdvice())
+                .isEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package io.lynse.node.app;
 
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.coordinator.app.CoordinatorNode;
 import io.lynse.coordinator.app.EqualNodes;
 import io.lynse.coordinator.app.StartupInterrupter;
@@ -13,6 +12,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
@@ -56,7 +56,11 @@ class ClusterNode {
 
     @Bean
     ReplicaHost replicaHost(
-            ClusterNodeSettings node, ShardSettings shard, LogApiSettings logs, Tls tls, RequestBudgets budgets) {
+            ClusterNodeSettings node,
+            ShardSettings shard,
+            LogApiSettings logs,
+            Tls tls,
+            RequestBudgets budgets) {
         ClusterBlock cluster = node.cluster();
         return ReplicaHost.start(
                 new HostSettings(

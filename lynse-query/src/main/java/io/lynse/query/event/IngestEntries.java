@@ -1,23 +1,27 @@
 package io.lynse.query.event;
 
-import io.lynse.wire.v1.StreamBatch;
-import io.lynse.wire.v1.AppendEvents;
-import com.google.protobuf.UnsafeByteOperations;
-import java.util.UUID;
-import io.lynse.model.RequestId;
-import io.lynse.model.RequestDigest;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.lynse.error.LynseException;
-import io.lynse.error.LynseError;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.lynse.model.IdempotencyKey;
-import java.util.Comparator;
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
+import com.google.protobuf.UnsafeByteOperations;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.IdempotencyKey;
+import io.lynse.model.RequestDigest;
+import io.lynse.model.RequestId;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.v1.AppendEvents;
+import io.lynse.wire.v1.StreamBatch;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
 /**
  * Builds the log entries of one ingest request, and counts the events that are stored. Thread-safe.
  *
@@ -52,14 +56,16 @@ public final class IngestEntries {
     }
 
     /**
-     * The digest also covers how the request was split. If a group was added before a retry, a write
-     * id would stand for other events, and a cached result would acknowledge events that are not
-     * stored.
+     * The digest also covers how the request was split. If a group was added before a retry, a
+     * write id would stand for other events, and a cached result would acknowledge events that are
+     * not stored.
      */
     private static long digest(long requestDigest, List<IngestPart> parts) {
         int[] split =
                 parts.stream()
-                        .sorted(Comparator.comparingInt(IngestPart::shard).thenComparingInt(IngestPart::number))
+                        .sorted(
+                                Comparator.comparingInt(IngestPart::shard)
+                                        .thenComparingInt(IngestPart::number))
                         .flatMapToInt(part -> IntStream.of(part.shard(), events(part)))
                         .toArray();
         return RequestDigest.ofPart(requestDigest, split);
@@ -71,7 +77,8 @@ public final class IngestEntries {
 
     /** Returns the id under which a coordinator claims the key, or empty if there is no key. */
     public Optional<RequestId> claim() {
-        return Optional.ofNullable(key).map(given -> new RequestId(given.streamWriteId("claim"), digest));
+        return Optional.ofNullable(key)
+                .map(given -> new RequestId(given.streamWriteId("claim"), digest));
     }
 
     /**
@@ -86,18 +93,23 @@ public final class IngestEntries {
                         .setArrivalMillis(arrivalMillis)
                         .setBlockBytesMax(blockBytesMax);
         for (IngestPart.StreamEvents events : part.streams()) {
-            // Protobuf may read a wrapped buffer by its address, which is unsafe for request memory.
+            // Protobuf may read a wrapped buffer by its address, which is unsafe for request
+            // memory.
             ByteBuffer batch = events.batch().duplicate();
             entry.addStreams(
                     StreamBatch.newBuilder()
                             .setStream(events.stream())
-                            .setEvents(batch.hasArray() ? UnsafeByteOperations.unsafeWrap(batch) : ByteString.copyFrom(batch)));
+                            .setEvents(
+                                    batch.hasArray()
+                                            ? UnsafeByteOperations.unsafeWrap(batch)
+                                            : ByteString.copyFrom(batch)));
         }
         return new BulkMessage(entry.build());
     }
 
     private byte[] writeId(IngestPart part) {
-        if (key != null) return key.streamWriteId("part " + part.number() + " of shard " + part.shard());
+        if (key != null)
+            return key.streamWriteId("part " + part.number() + " of shard " + part.shard());
         UUID id = UUID.randomUUID();
         return ByteBuffer.allocate(RequestId.WRITE_ID_BYTES)
                 .putLong(id.getMostSignificantBits())
@@ -124,7 +136,10 @@ public final class IngestEntries {
         if (stored == 0 && inDoubt.isEmpty()) return new LynseException(cause);
         String progress =
                 "%d of %d events were stored%s"
-                        .formatted(stored, totalEvents, inDoubt.isPresent() ? ", and more may have been" : "");
+                        .formatted(
+                                stored,
+                                totalEvents,
+                                inDoubt.isPresent() ? ", and more may have been" : "");
         return new LynseException(
                 switch (cause) {
                     // A retry would fail again, so the error must remain a client error.
@@ -134,10 +149,15 @@ public final class IngestEntries {
                             new LynseError.Conflict(progress + ": " + cause.message());
                     default ->
                             new LynseError.OutcomeUnknown(
-                                    progress + ": " + cause.message() + ". "
+                                    progress
+                                            + ": "
+                                            + cause.message()
+                                            + ". "
                                             + (key == null
-                                                    ? "A retry stores these events again, because the request has no Idempotency-Key."
-                                                    : "Retry with the same Idempotency-Key to store the rest."));
+                                                    ? "A retry stores these events again, because"
+                                                            + " the request has no Idempotency-Key."
+                                                    : "Retry with the same Idempotency-Key to store"
+                                                            + " the rest."));
                 });
     }
 }

@@ -1,6 +1,5 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.model.cluster.GrpcPort;
@@ -11,6 +10,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.resource.RateLimiter;
 
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,8 @@ final class GrpcLifecycle implements SmartLifecycle {
     private volatile @Nullable GrpcServer server;
 
     GrpcLifecycle(
-            Engine engine, ReplicaStreams streams,
+            Engine engine,
+            ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -64,7 +65,7 @@ final class GrpcLifecycle implements SmartLifecycle {
             Credentials credentials,
             WebServerApplicationContext web) {
         this.engine = engine;
- this.streams = streams;
+        this.streams = streams;
         this.membership = membership;
         this.member = member;
         this.owner = owner;
@@ -99,7 +100,8 @@ final class GrpcLifecycle implements SmartLifecycle {
         try {
             GrpcServer started =
                     GrpcServer.start(
-engine, streams,
+                            engine,
+                            streams,
                             membership,
                             member,
                             owner,

@@ -1,8 +1,8 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.stream.StreamServices;
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.EngineResources;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.shard.stream.StreamServices;
 import io.lynse.storage.resource.RateLimiter;
 
 /**
@@ -11,11 +11,15 @@ import io.lynse.storage.resource.RateLimiter;
  *
  * @param snapshotRate limits the bytes that the process sends to all snapshot receivers together
  */
-record NodeResources(EngineResources engines, StreamServices streams, RateLimiter snapshotRate) implements AutoCloseable {
+record NodeResources(EngineResources engines, StreamServices streams, RateLimiter snapshotRate)
+        implements AutoCloseable {
 
     static NodeResources create(ShardSettings settings, LogApiSettings logs) {
         var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
-        return new NodeResources(new EngineResources(settings.engine()), new StreamServices(StreamServices.Options.of(logs)), snapshotRate);
+        return new NodeResources(
+                new EngineResources(settings.engine()),
+                new StreamServices(StreamServices.Options.of(logs)),
+                snapshotRate);
     }
 
     @Override

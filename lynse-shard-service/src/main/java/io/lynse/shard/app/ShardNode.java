@@ -1,14 +1,12 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.stream.ReplicaStreams;
-import io.lynse.storage.log.LogSettings;
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.Engine;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.database.CollectionLimits;
@@ -29,9 +27,11 @@ import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.wire.GrpcWeb;
 import io.micrometer.core.instrument.Tags;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -94,7 +94,11 @@ public class ShardNode {
                             + " specify another directory");
         }
         if (settings.adoptCopy()) adoptCopy(settings.dataDir());
-        return Engine.open(settings.engine(), resources.engines(), LogSettings.DEFAULT, resources.streams().format());
+        return Engine.open(
+                settings.engine(),
+                resources.engines(),
+                LogSettings.DEFAULT,
+                resources.streams().format());
     }
 
     /**
@@ -223,7 +227,8 @@ public class ShardNode {
 
     @Bean
     GrpcLifecycle grpc(
-            Engine engine, ReplicaStreams streams,
+            Engine engine,
+            ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -234,7 +239,8 @@ public class ShardNode {
             Credentials credentials,
             WebServerApplicationContext web) {
         return new GrpcLifecycle(
-                engine, streams,
+                engine,
+                streams,
                 membership,
                 member,
                 owner,
@@ -317,8 +323,13 @@ public class ShardNode {
 
     @Bean
     MemberMetrics memberMetrics(
-            Engine engine, ReplicaStreams streams, NodeMembership membership, CatchUp catchUp, GrpcLifecycle grpc) {
-        return new MemberMetrics(engine, streams, membership, catchUp, grpc::staleCalls, Tags.empty());
+            Engine engine,
+            ReplicaStreams streams,
+            NodeMembership membership,
+            CatchUp catchUp,
+            GrpcLifecycle grpc) {
+        return new MemberMetrics(
+                engine, streams, membership, catchUp, grpc::staleCalls, Tags.empty());
     }
 
     @Bean

@@ -1,16 +1,18 @@
 package io.lynse.shard.app;
 
-import io.lynse.http.shards.StreamSizes;
-import io.lynse.http.shards.StreamCensus;
-import io.lynse.shard.database.StandaloneLogBackend;
-import io.lynse.shard.metrics.ShardQueryMetrics;
-import io.lynse.http.shards.RetentionLoop;
-import io.lynse.shard.stream.ReplicaStreams;
-import io.lynse.shard.membership.NodeMembership;
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.Engine;
-import org.springframework.context.annotation.Configuration;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.shards.RetentionLoop;
+import io.lynse.http.shards.StreamCensus;
+import io.lynse.http.shards.StreamSizes;
+import io.lynse.shard.database.StandaloneLogBackend;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.metrics.ShardQueryMetrics;
+import io.lynse.shard.stream.ReplicaStreams;
+
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
 /** Adds log streams to a {@link ShardNode}. */
 @Configuration(proxyBeanMethods = false)
 class ShardNodeStreams {
@@ -20,19 +22,25 @@ class ShardNodeStreams {
     }
 
     @Bean
-    StandaloneLogBackend logBackend(Engine engine, NodeMembership membership, ReplicaStreams streams, LogApiSettings logs) {
-        return new StandaloneLogBackend(engine, membership, streams, logs.flushThreshold().toBytes());
+    StandaloneLogBackend logBackend(
+            Engine engine, NodeMembership membership, ReplicaStreams streams, LogApiSettings logs) {
+        return new StandaloneLogBackend(
+                engine, membership, streams, logs.flushThreshold().toBytes());
     }
 
     @Bean(initMethod = "start")
     RetentionLoop retentionLoop(StandaloneLogBackend backend, LogApiSettings logs) {
-        return new RetentionLoop(backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);
+        return new RetentionLoop(
+                backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);
     }
 
     @Bean
-    StandaloneStatusController standaloneStatusController(Engine engine, StandaloneLogBackend backend, LogApiSettings logs) {
+    StandaloneStatusController standaloneStatusController(
+            Engine engine, StandaloneLogBackend backend, LogApiSettings logs) {
         return new StandaloneStatusController(
-                engine, new StreamCensus(backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()));
+                engine,
+                new StreamCensus(
+                        backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()));
     }
 
     @Bean

@@ -1,12 +1,12 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.stream.StreamServices;
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.engine.EngineSettings;
+import io.lynse.http.logs.LogApiSettings;
 import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.stream.StreamServices;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.RetentionLimits;
 
@@ -108,7 +108,12 @@ public record ShardSettings(
 
     /** Returns the settings of the members that an equal node hosts. */
     public MemberSettings hostedMembers(LogApiSettings logs) {
-        return new MemberSettings(this::engineIn, StreamServices.Options.of(logs), replication(), catchUp(), stopWait);
+        return new MemberSettings(
+                this::engineIn,
+                StreamServices.Options.of(logs),
+                replication(),
+                catchUp(),
+                stopWait);
     }
 
     EngineSettings engine() {

@@ -1,14 +1,17 @@
 package io.lynse.shard.app;
 
-import io.lynse.http.shards.StreamDistribution;
-import io.lynse.http.shards.StreamCensus;
-import org.springframework.web.bind.annotation.RestController;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import org.springframework.web.bind.annotation.GetMapping;
-import io.lynse.engine.EngineHealth;
 import io.lynse.engine.Engine;
+import io.lynse.engine.EngineHealth;
+import io.lynse.http.shards.StreamCensus;
+import io.lynse.http.shards.StreamDistribution;
+
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** Serves {@code /api/v1/cluster/status} on a standalone node, as a cluster of one. */
 @RestController
 final class StandaloneStatusController {
@@ -34,7 +37,9 @@ final class StandaloneStatusController {
 
     private boolean isDegraded() {
         EngineHealth health = engine.health();
-        return health.fatalFailure() != null || health.isFull() || !health.unavailableCollections().isEmpty();
+        return health.fatalFailure() != null
+                || health.isFull()
+                || !health.unavailableCollections().isEmpty();
     }
 
     private Map<String, Object> node(boolean serving) {

@@ -1,21 +1,23 @@
 package io.lynse.shard.database;
 
-import io.lynse.wire.v1.EntryType;
-import io.lynse.wire.v1.ExpireBlocks;
-import io.lynse.shard.entry.StandaloneWriter;
-import io.lynse.http.shards.RetentionLoop;
-import io.lynse.memory.RequestMemory;
-import io.lynse.shard.stream.ReplicaStreams;
-import io.lynse.query.api.QueryShard;
-import io.lynse.shard.membership.NodeMembership;
+import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.http.backend.LogBackend;
-import java.util.List;
-import io.lynse.query.event.IngestPart;
-import io.lynse.query.event.IngestEntries;
-import io.lynse.engine.Engine;
+import io.lynse.http.shards.RetentionLoop;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.IngestEntries;
+import io.lynse.query.event.IngestPart;
+import io.lynse.shard.entry.StandaloneWriter;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.ExpireBlocks;
+
+import java.util.List;
+
 /**
  * Stores and reads the log events of a standalone node, which is a single shard. A cluster member
  * rejects reads as well as writes, because it has only a part of each stream.
@@ -33,14 +35,16 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
      *
      * @param blockBytesMax the raw bytes at which a stream's block is sealed
      */
-    public StandaloneLogBackend(Engine engine, NodeMembership membership, ReplicaStreams streams, long blockBytesMax) {
+    public StandaloneLogBackend(
+            Engine engine, NodeMembership membership, ReplicaStreams streams, long blockBytesMax) {
         this.membership = membership;
         this.entries = new StandaloneEntries(new StandaloneWriter(engine, membership));
         this.shard = new LocalShard(streams, membership);
         this.blockBytesMax = blockBytesMax;
     }
 
-    private record LocalShard(ReplicaStreams streams, NodeMembership membership) implements QueryShard {
+    private record LocalShard(ReplicaStreams streams, NodeMembership membership)
+            implements QueryShard {
         @Override
         public String name() {
             return "local";
@@ -64,11 +68,20 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
         return 1;
     }
 
-    /** A key needs no claim: every request with the key starts with the same write id in the same log. */
+    /**
+     * A key needs no claim: every request with the key starts with the same write id in the same
+     * log.
+     */
     @Override
     public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
         membership.requireStandalone(OPERATION);
-        var request = new IngestEntries(ingest.parts(), ingest.arrivalMillis(), ingest.key(), ingest.digest(), blockBytesMax);
+        var request =
+                new IngestEntries(
+                        ingest.parts(),
+                        ingest.arrivalMillis(),
+                        ingest.key(),
+                        ingest.digest(),
+                        blockBytesMax);
         for (IngestPart part : ingest.parts()) {
             try {
                 append(request.append(part), memory, deadline);
@@ -79,7 +92,10 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
         }
     }
 
-    /** Encodes the entry on the heap, so that a large request is charged for only one entry at a time. */
+    /**
+     * Encodes the entry on the heap, so that a large request is charged for only one entry at a
+     * time.
+     */
     private void append(BulkMessage entry, RequestMemory memory, Deadline deadline) {
         memory.countHeap(entry.size());
         entries.apply(EntryType.APPEND_EVENTS, entry, RequestMemory.unbounded(), deadline);
@@ -93,6 +109,9 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
 
     @Override
     public void expire(QueryShard expired, long arrivedBeforeMillis, Deadline deadline) {
-        entries.apply(EntryType.EXPIRE_BLOCKS, ExpireBlocks.newBuilder().setArrivedBeforeMillis(arrivedBeforeMillis).build(), deadline);
+        entries.apply(
+                EntryType.EXPIRE_BLOCKS,
+                ExpireBlocks.newBuilder().setArrivedBeforeMillis(arrivedBeforeMillis).build(),
+                deadline);
     }
 }

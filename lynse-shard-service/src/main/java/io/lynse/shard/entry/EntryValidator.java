@@ -1,7 +1,5 @@
 package io.lynse.shard.entry;
 
-import io.lynse.streams.StreamOperation;
-import io.lynse.streams.StreamEntries;
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation.ClaimKey;
 import io.lynse.engine.apply.VectorOperation.Compact;
@@ -21,6 +19,8 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.WriteKind;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
+import io.lynse.streams.StreamEntries;
+import io.lynse.streams.StreamOperation;
 import io.lynse.wire.v1.EntryType;
 
 /**

@@ -1,6 +1,5 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.shard.stream.ReplicaStreams;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -22,6 +21,7 @@ import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.SnapshotLeases;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
@@ -69,7 +69,8 @@ public final class GrpcServer {
     private final ManagedChannel localChannel;
 
     private GrpcServer(
-            Engine engine, @Nullable ReplicaStreams streams,
+            Engine engine,
+            @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -81,7 +82,9 @@ public final class GrpcServer {
             String version,
             InetSocketAddress address) {
         var shard =
-                new ShardService(engine, streams,
+                new ShardService(
+                        engine,
+                        streams,
                         membership,
                         member,
                         memoryFactory,
@@ -145,7 +148,10 @@ public final class GrpcServer {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    /** Starts a server without log streams, whose snapshot rate limit is not shared with other replicas. */
+    /**
+     * Starts a server without log streams, whose snapshot rate limit is not shared with other
+     * replicas.
+     */
     public static GrpcServer start(
             Engine engine,
             NodeMembership membership,
@@ -159,7 +165,9 @@ public final class GrpcServer {
             InetSocketAddress address)
             throws IOException {
         var snapshotRate = new RateLimiter(catchUp.bytesPerSecond(), System::nanoTime);
-        return start(engine, null,
+        return start(
+                engine,
+                null,
                 membership,
                 member,
                 owner,
@@ -180,7 +188,8 @@ public final class GrpcServer {
      * @throws IOException if the port is in use
      */
     public static GrpcServer start(
-            Engine engine, @Nullable ReplicaStreams streams,
+            Engine engine,
+            @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             MetadataOwner owner,
@@ -193,7 +202,9 @@ public final class GrpcServer {
             InetSocketAddress address)
             throws IOException {
         var started =
-                new GrpcServer(engine, streams,
+                new GrpcServer(
+                        engine,
+                        streams,
                         membership,
                         member,
                         owner,

@@ -1,6 +1,5 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.shard.stream.ReplicaStreams;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -13,6 +12,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.SnapshotLeases;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.resource.RateLimiter;
 
 import java.time.Duration;
@@ -46,7 +46,8 @@ public final class MemberEndpoint implements AutoCloseable {
      */
     public MemberEndpoint(
             String name,
-Engine engine, ReplicaStreams streams,
+            Engine engine,
+            ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             Supplier<RequestMemory> memoryFactory,
@@ -58,7 +59,9 @@ Engine engine, ReplicaStreams streams,
         snapshotLeases =
                 new SnapshotLeases(engine.storage()::leaseSnapshot, catchUp, System::nanoTime);
         var shard =
-                new ShardService(engine, streams,
+                new ShardService(
+                        engine,
+                        streams,
                         membership,
                         member,
                         memoryFactory,

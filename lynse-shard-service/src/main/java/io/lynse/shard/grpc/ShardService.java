@@ -1,12 +1,5 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.shard.stream.ReplicaStreams;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.lynse.model.FormatLevel;
-import java.nio.ByteBuffer;
-import io.lynse.wire.v1.QueryEventsReply;
-import io.lynse.wire.v1.QueryEventsRequest;
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
@@ -19,6 +12,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
@@ -37,6 +31,7 @@ import io.lynse.shard.replication.Divergence;
 import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
@@ -59,6 +54,8 @@ import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
+import io.lynse.wire.v1.QueryEventsReply;
+import io.lynse.wire.v1.QueryEventsRequest;
 import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.SearchOptions;
@@ -69,7 +66,11 @@ import io.lynse.wire.v1.Unreached;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteReply;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -105,7 +106,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * @param executor runs the chunked responses
      */
     ShardService(
-Engine engine, @Nullable ReplicaStreams streams,
+            Engine engine,
+            @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
             Supplier<RequestMemory> memoryFactory,
@@ -114,7 +116,7 @@ Engine engine, @Nullable ReplicaStreams streams,
             StaleEpochCounter staleEpochCounter,
             Executor executor) {
         this.engine = engine;
- this.streams = streams;
+        this.streams = streams;
         this.leases = new LeaseGate(progress(engine));
         this.membership = membership;
         this.member = member;
@@ -240,15 +242,20 @@ Engine engine, @Nullable ReplicaStreams streams,
             return;
         }
         // The query executor has its own memory budget.
-        new ChunkedReply(reply).send(executor, RequestMemory.unbounded(), () -> eventsReply(events, request));
+        new ChunkedReply(reply)
+                .send(executor, RequestMemory.unbounded(), () -> eventsReply(events, request));
     }
 
     private BulkMessage eventsReply(ReplicaStreams events, QueryEventsRequest request) {
         requireReadable(request.getFence());
-        byte[] response = events.execute(request.getRequest().toByteArray(), Deadlines.untilCancelled());
+        byte[] response =
+                events.execute(request.getRequest().toByteArray(), Deadlines.untilCancelled());
         return new BulkMessage(
                 QueryEventsReply.getDefaultInstance(),
-                List.of(new BulkMessage.Part(QueryEventsReply.RESPONSE_FIELD_NUMBER, ByteBuffer.wrap(response))));
+                List.of(
+                        new BulkMessage.Part(
+                                QueryEventsReply.RESPONSE_FIELD_NUMBER,
+                                ByteBuffer.wrap(response))));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.lynse.shard.host;
 
-import io.lynse.shard.stream.StreamServices;
 import io.lynse.engine.Engine;
 import io.lynse.engine.EngineResources;
 import io.lynse.engine.EngineSettings;
@@ -8,6 +7,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.MemberClients;
+import io.lynse.shard.stream.StreamServices;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.resource.RateLimiter;
 
@@ -35,7 +35,7 @@ final class MemberResources implements AutoCloseable {
     final MemberClients clients;
     final Supplier<RequestMemory> memoryFactory;
     final String version;
- final StreamServices streams;
+    final StreamServices streams;
 
     private final EngineResources engines;
     private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
@@ -49,7 +49,7 @@ final class MemberResources implements AutoCloseable {
         this.settings = settings;
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         this.engines = new EngineResources(settings.engine().apply(dataDir));
-this.streams = new StreamServices(settings.streams());
+        this.streams = new StreamServices(settings.streams());
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;
         this.version = version;
@@ -59,13 +59,16 @@ this.streams = new StreamServices(settings.streams());
     Engine openEngine(Path directory) {
         EngineSettings engine = settings.engine().apply(directory);
         return Engine.open(
-                engine.withWarmUp(engine.warmUp() && warmUpPending.getAndSet(false)), engines, LOG, streams.format());
+                engine.withWarmUp(engine.warmUp() && warmUpPending.getAndSet(false)),
+                engines,
+                LOG,
+                streams.format());
     }
 
     @Override
     public void close() {
         clients.close();
-streams.close();
+        streams.close();
         engines.close();
     }
 }

@@ -1,10 +1,10 @@
 package io.lynse.shard.host;
 
-import io.lynse.shard.stream.StreamServices;
 import io.lynse.engine.EngineSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.snapshot.CatchUpSettings;
+import io.lynse.shard.stream.StreamServices;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,13 +18,15 @@ import java.util.function.Function;
  */
 public record MemberSettings(
         Function<Path, EngineSettings> engine,
-StreamServices.Options streams,        ReplicationSettings replication,
+        StreamServices.Options streams,
+        ReplicationSettings replication,
         CatchUpSettings catchUp,
         Duration stopWait) {
 
     public static final MemberSettings DEFAULT =
             new MemberSettings(
-                    EngineSettings::of, StreamServices.Options.DEFAULT,
+                    EngineSettings::of,
+                    StreamServices.Options.DEFAULT,
                     MemberDriver.SETTINGS,
                     CatchUpSettings.DEFAULT,
                     Duration.ZERO);

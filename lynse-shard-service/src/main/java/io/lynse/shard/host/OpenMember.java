@@ -1,6 +1,5 @@
 package io.lynse.shard.host;
 
-import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
@@ -9,6 +8,7 @@ import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.shard.stream.ReplicaStreams;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,10 +56,12 @@ record OpenMember(
                             shared.clients.metadata(),
                             shared.settings.replication(),
                             System::nanoTime);
-ReplicaStreams streams = shared.streams.streamsOf(engine);
+            ReplicaStreams streams = shared.streams.streamsOf(engine);
             var endpoint =
                     new MemberEndpoint(
-                            name, engine, streams,
+                            name,
+                            engine,
+                            streams,
                             membership,
                             driver,
                             shared.memoryFactory,
@@ -67,7 +69,9 @@ ReplicaStreams streams = shared.streams.streamsOf(engine);
                             shared.snapshotRate,
                             shared.version);
             var metrics =
-                    new MemberMetrics(engine, streams,
+                    new MemberMetrics(
+                            engine,
+                            streams,
                             membership,
                             catchUp,
                             endpoint::staleCalls,

@@ -1,6 +1,5 @@
 package io.lynse.shard.metrics;
 
-import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
@@ -9,6 +8,7 @@ import io.lynse.model.cluster.Role;
 import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.snapshot.CatchUp;
+import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.storage.log.RetentionClaim;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -37,13 +37,14 @@ public final class MemberMetrics implements MeterBinder {
      * @param tags distinguish the members of a process; empty on a shard node, which has one member
      */
     public MemberMetrics(
-            Engine engine, ReplicaStreams streams,
+            Engine engine,
+            ReplicaStreams streams,
             NodeMembership membership,
             CatchUp catchUp,
             LongSupplier staleCalls,
             Tags tags) {
         this.engine = engine;
- this.streams = streams;
+        this.streams = streams;
         this.membership = membership;
         this.catchUp = catchUp;
         this.staleCalls = staleCalls;
@@ -140,7 +141,7 @@ public final class MemberMetrics implements MeterBinder {
                 node -> node.storage().rebuildMarker() != null ? 1 : 0,
                 "1 while this node's data is marked for a rebuild from another member's snapshot");
         bindLogMetrics(registry);
- new StreamMetrics(streams, tags).bindTo(registry);
+        new StreamMetrics(streams, tags).bindTo(registry);
         bindEngineGauge(
                 registry,
                 "lynse.log.stalled",

@@ -1,15 +1,17 @@
 package io.lynse.shard.stream;
 
-import io.lynse.streams.StreamDataset;
-import io.lynse.query.source.StreamSummary;
-import io.lynse.query.execution.ShardQueryExecutor;
-import java.util.Optional;
-import io.lynse.error.LynseException;
-import java.util.List;
-import io.lynse.query.source.EventSource;
-import io.lynse.query.source.EventSnapshot;
 import io.lynse.engine.Engine;
+import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.query.execution.ShardQueryExecutor;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.EventSource;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.streams.StreamDataset;
+
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Reads the log streams of one replica. Each call looks up the dataset, because a rebuild replaces
  * it. Thread-safe.

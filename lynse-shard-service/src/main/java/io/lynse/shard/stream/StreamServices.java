@@ -1,16 +1,18 @@
 package io.lynse.shard.stream;
 
-import io.lynse.streams.StreamFormat;
-import io.lynse.streams.StreamSettings;
-import io.lynse.streams.StreamResources;
-import io.lynse.query.execution.ShardQueryStats;
-import io.lynse.query.execution.ShardQuerySettings;
-import io.lynse.query.execution.ShardQueryExecutor;
-import io.lynse.http.logs.LogApiSettings;
-import java.util.Locale;
 import io.lynse.engine.Engine;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.query.execution.ShardQueryExecutor;
+import io.lynse.query.execution.ShardQuerySettings;
+import io.lynse.query.execution.ShardQueryStats;
 import io.lynse.storage.dataset.DatasetFormat;
+import io.lynse.streams.StreamFormat;
+import io.lynse.streams.StreamResources;
+import io.lynse.streams.StreamSettings;
 import io.lynse.streams.segment.Compression;
+
+import java.util.Locale;
+
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
     /**
@@ -23,7 +25,8 @@ public final class StreamServices implements AutoCloseable {
 
         public static Options of(LogApiSettings logs) {
             return new Options(
-                    Compression.valueOf(logs.compression().toUpperCase(Locale.ROOT)), logs.cacheMaxBytes().toBytes());
+                    Compression.valueOf(logs.compression().toUpperCase(Locale.ROOT)),
+                    logs.cacheMaxBytes().toBytes());
         }
     }
 

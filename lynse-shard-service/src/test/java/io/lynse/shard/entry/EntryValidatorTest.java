@@ -19,7 +19,10 @@ import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
 import io.lynse.model.field.FieldBlock;
+import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.LogEvent;
 import io.lynse.wire.Wire;
+import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ClaimKey;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;
@@ -27,12 +30,14 @@ import io.lynse.wire.v1.CreateDatabase;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.ExpireBlocks;
 import io.lynse.wire.v1.IdRange;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexSetting;
 import io.lynse.wire.v1.MarkRows;
 import io.lynse.wire.v1.OrderStamps;
 import io.lynse.wire.v1.RowId;
+import io.lynse.wire.v1.StreamBatch;
 import io.lynse.wire.v1.UpdateCollection;
 import io.lynse.wire.v1.WriteRows;
 
@@ -50,6 +55,10 @@ class EntryValidatorTest {
 
     static final List<Arguments> VALID =
             List.of(
+                    arguments("log events", entry(EntryType.APPEND_EVENTS, events("main").build())),
+                    arguments(
+                            "an expiry",
+                            entry(EntryType.EXPIRE_BLOCKS, ExpireBlocks.getDefaultInstance())),
                     arguments("rows", EncodedEntry.of(EntryType.WRITE_ROWS, rows().build())),
                     arguments(
                             "rows that get their ids at apply",
@@ -94,6 +103,16 @@ class EntryValidatorTest {
 
     static final List<Arguments> INVALID =
             List.of(
+                    arguments(
+                            "log events without a write id",
+                            entry(EntryType.APPEND_EVENTS, events("main").clearWriteId().build()),
+                            "write_id",
+                            "16 bytes"),
+                    arguments(
+                            "a stream name that is a path",
+                            entry(EntryType.APPEND_EVENTS, events("../main").build()),
+                            "stream",
+                            "stream name"),
                     arguments(
                             "vector data that is one byte short",
                             write(rows().setVectors(ByteString.copyFrom(new byte[15]))),
@@ -305,6 +324,17 @@ class EntryValidatorTest {
             assertThat(entry.payload().isDirect()).isTrue();
             EntryValidator.parse(entry);
         }
+    }
+
+    private static AppendEvents.Builder events(String stream) {
+        byte[] batch = new EventBatchWriter().add(new LogEvent().reset("a line")).toBytes();
+        return AppendEvents.newBuilder()
+                .setWriteId(WRITE_ID)
+                .setBlockBytesMax(1)
+                .addStreams(
+                        StreamBatch.newBuilder()
+                                .setStream(stream)
+                                .setEvents(ByteString.copyFrom(batch)));
     }
 
     private static WriteRows.Builder rows() {

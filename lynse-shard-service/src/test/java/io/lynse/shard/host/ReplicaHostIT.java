@@ -153,7 +153,8 @@ class ReplicaHostIT {
         var watermarks = new Watermarks(1L << 60, 1);
         memberSettings =
                 new MemberSettings(
-                        directory -> EngineSettings.of(directory).withWatermarks(watermarks), memberSettings.streams(),
+                        directory -> EngineSettings.of(directory).withWatermarks(watermarks),
+                        memberSettings.streams(),
                         memberSettings.replication(),
                         memberSettings.catchUp(),
                         Duration.ZERO);

@@ -1,24 +1,28 @@
 package io.lynse.tests.processes.equal;
 
-import io.lynse.testkit.process.Node;
-import org.springframework.util.FileSystemUtils;
-import org.junit.jupiter.api.Test;
-import io.lynse.tests.streams.NumberedTail;
-import io.lynse.tests.streams.NumberedEvents;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Files;
-import io.lynse.testkit.process.EqualCluster;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.lynse.testkit.http.ApiResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.EqualCluster;
+import io.lynse.testkit.process.Node;
+import io.lynse.tests.streams.NumberedEvents;
+import io.lynse.tests.streams.NumberedTail;
+
+import org.junit.jupiter.api.Test;
+import org.springframework.util.FileSystemUtils;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Kills and wipes equal nodes while a client ingests log events and another one tails them. */
 class EqualNodeStreamsE2E {
@@ -34,18 +38,23 @@ class EqualNodeStreamsE2E {
         assumeTrue(Files.isExecutable(Nginx.PROGRAM), "nginx is not installed");
         try (var cluster = new EqualCluster("equal-node-streams", 3, 4)) {
             cluster.start();
-            // A tail ends with the node that serves it, so nginx sends it to the node that survives.
+            // A tail ends with the node that serves it, so nginx sends it to the node that
+            // survives.
             Node survivor = cluster.node(0);
             try (Nginx nginx = Nginx.start(cluster.directory(), List.of(survivor));
                     var tail = new NumberedTail(new NumberedEvents(nginx.api(), STREAM))) {
-                var ingest = CompletableFuture.runAsync(() -> ingest(cluster.nodes()), Thread::startVirtualThread);
+                var ingest =
+                        CompletableFuture.runAsync(
+                                () -> ingest(cluster.nodes()), Thread::startVirtualThread);
                 try {
-                    for (Node victim : List.of(cluster.node(1), cluster.node(2))) killDuringIngest(victim, survivor);
+                    for (Node victim : List.of(cluster.node(1), cluster.node(2)))
+                        killDuringIngest(victim, survivor);
                 } finally {
                     stopped.set(true);
                 }
                 ingest.join();
-                assertThat(tail.awaitNumbers(acknowledged.get())).isEqualTo(NumberedEvents.numbers(0, acknowledged.get()));
+                assertThat(tail.awaitNumbers(acknowledged.get()))
+                        .isEqualTo(NumberedEvents.numbers(0, acknowledged.get()));
             }
             for (Node node : cluster.nodes()) assertEachEventIsStoredOnce(node);
 
@@ -67,13 +76,17 @@ class EqualNodeStreamsE2E {
     }
 
     private static boolean send(Node node, long from) throws IOException {
-        ApiResponse response = new NumberedEvents(node.api(), STREAM).send(from, from + BATCH_EVENTS, "batch-" + from);
+        ApiResponse response =
+                new NumberedEvents(node.api(), STREAM)
+                        .send(from, from + BATCH_EVENTS, "batch-" + from);
         assertThat(response.status()).as(response.text()).isIn(200, 503, 504);
         return response.status() == 200;
     }
 
     private void killDuringIngest(Node victim, Node observer) throws IOException {
-        EqualCluster.awaitStatus(observer, status -> EqualCluster.isHealthy(status, 3) && hasPrimary(status, victim));
+        EqualCluster.awaitStatus(
+                observer,
+                status -> EqualCluster.isHealthy(status, 3) && hasPrimary(status, victim));
         awaitMoreBatches();
         victim.kill();
         awaitMoreBatches();
@@ -81,8 +94,12 @@ class EqualNodeStreamsE2E {
     }
 
     private static boolean hasPrimary(JsonNode status, Node node) {
-        return status.path("nodes").valueStream()
-                .anyMatch(each -> each.path("id").asString().equals(node.name()) && each.path("primaries").asInt() > 0);
+        return status.path("nodes")
+                .valueStream()
+                .anyMatch(
+                        each ->
+                                each.path("id").asString().equals(node.name())
+                                        && each.path("primaries").asInt() > 0);
     }
 
     private void awaitMoreBatches() {
@@ -91,7 +108,8 @@ class EqualNodeStreamsE2E {
     }
 
     private void assertEachEventIsStoredOnce(Node node) throws IOException {
-        assertThat(new NumberedEvents(node.api(), STREAM).stored()).isEqualTo(NumberedEvents.numbers(0, acknowledged.get()));
+        assertThat(new NumberedEvents(node.api(), STREAM).stored())
+                .isEqualTo(NumberedEvents.numbers(0, acknowledged.get()));
     }
 
     private void wipeAndRebuild(EqualCluster cluster, Node node) throws IOException {
@@ -108,9 +126,13 @@ class EqualNodeStreamsE2E {
     /** With three nodes, each one has a member of every group. */
     private static long eventsOn(Node node) throws IOException {
         return (long)
-                node.api().get("/metrics").text().lines()
+                node.api()
+                        .get("/metrics")
+                        .text()
+                        .lines()
                         .filter(line -> line.startsWith("lynse_stream_events{"))
-                        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                        .mapToDouble(
+                                line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                         .sum();
     }
 }
