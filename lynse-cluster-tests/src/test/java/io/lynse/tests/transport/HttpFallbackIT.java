@@ -63,7 +63,7 @@ class HttpFallbackIT {
         events.sendLines(lines.subList(0, 11), null).orFail("ingest");
         assertThat(events.query("head 100").orFail("query").json().at("/data/events")).hasSize(11);
 
-        FailureMode mode = FailureMode.values()[0];
+        FailureMode mode = FailureMode.RESET;
         cluster.grpcProxy.fail(mode);
         try {
             await().atMost(TIMEOUT).until(() -> cluster.transport().equals("http"));

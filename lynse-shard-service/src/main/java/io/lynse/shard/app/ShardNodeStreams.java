@@ -7,7 +7,7 @@ import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
 import io.lynse.shard.database.StandaloneLogBackend;
 import io.lynse.shard.membership.NodeMembership;
-import io.lynse.shard.metrics.ShardQueryMetrics;
+import io.lynse.shard.metrics.StreamServiceMetrics;
 import io.lynse.shard.stream.ReplicaStreams;
 
 import org.springframework.context.annotation.Bean;
@@ -44,7 +44,7 @@ class ShardNodeStreams {
     }
 
     @Bean
-    ShardQueryMetrics shardQueryMetrics(NodeResources resources) {
-        return new ShardQueryMetrics(resources.streams());
+    StreamServiceMetrics streamServiceMetrics(NodeResources resources) {
+        return new StreamServiceMetrics(resources.streams());
     }
 }

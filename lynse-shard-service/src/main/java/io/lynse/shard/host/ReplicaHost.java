@@ -14,7 +14,7 @@ import io.lynse.shard.grpc.HostDescription;
 import io.lynse.shard.grpc.HostServer;
 import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.metrics.IndexMetrics;
-import io.lynse.shard.metrics.ShardQueryMetrics;
+import io.lynse.shard.metrics.StreamServiceMetrics;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -295,7 +295,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         members.bindTo(registry);
-        new ShardQueryMetrics(resources.streams).bindTo(registry);
+        new StreamServiceMetrics(resources.streams).bindTo(registry);
     }
 
     /** Returns the index metrics of the open members, which {@link #bindTo} does not include. */

@@ -1,5 +1,6 @@
 package io.lynse.shard.stream;
 
+import io.lynse.streams.flush.StreamCounters;
 import io.lynse.engine.Engine;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.query.execution.ShardQueryExecutor;
@@ -46,6 +47,14 @@ public final class StreamServices implements AutoCloseable {
     /** Returns the streams of an engine that was opened with {@link #format}. */
     public ReplicaStreams streamsOf(Engine engine) {
         return new ReplicaStreams(engine, executor);
+    }
+
+    public StreamCounters storageCounters() {
+        return resources.counters();
+    }
+
+    public long memtableBytes() {
+        return resources.memtableBytes();
     }
 
     public ShardQueryStats queryStats() {
