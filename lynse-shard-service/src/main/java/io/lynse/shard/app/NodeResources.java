@@ -18,7 +18,7 @@ record NodeResources(EngineResources engines, StreamServices streams, RateLimite
         var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         return new NodeResources(
                 new EngineResources(settings.engine()),
-                new StreamServices(StreamServices.Options.of(logs)),
+                new StreamServices(ShardSettings.streamOptions(logs)),
                 snapshotRate);
     }
 

@@ -9,6 +9,7 @@ import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.stream.StreamServices;
 import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.log.RetentionLimits;
+import io.lynse.streams.segment.Compression;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -17,6 +18,7 @@ import org.springframework.util.unit.DataSize;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The settings of a shard node, and of the members that an equal node hosts.
@@ -109,11 +111,13 @@ public record ShardSettings(
     /** Returns the settings of the members that an equal node hosts. */
     public MemberSettings hostedMembers(LogApiSettings logs) {
         return new MemberSettings(
-                this::engineIn,
-                StreamServices.Options.of(logs),
-                replication(),
-                catchUp(),
-                stopWait);
+                this::engineIn, streamOptions(logs), replication(), catchUp(), stopWait);
+    }
+
+    static StreamServices.Options streamOptions(LogApiSettings logs) {
+        return new StreamServices.Options(
+                Compression.valueOf(logs.compression().toUpperCase(Locale.ROOT)),
+                logs.cacheMaxBytes().toBytes());
     }
 
     EngineSettings engine() {

@@ -1,17 +1,20 @@
 package io.lynse.shard.metrics;
 
-import io.lynse.streams.flush.StreamCounters;
-import java.util.concurrent.atomic.LongAdder;
 import io.lynse.query.execution.ShardQueryStats;
 import io.lynse.shard.stream.StreamServices;
+import io.lynse.streams.flush.StreamCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
-/** Exports the metrics of the stream storage, query executor and result cache that all replicas of a process share. */
+/**
+ * Exports the metrics of the stream storage, query executor and result cache that all replicas of a
+ * process share.
+ */
 public final class StreamServiceMetrics implements MeterBinder {
     private final StreamServices services;
 
@@ -27,13 +30,32 @@ public final class StreamServiceMetrics implements MeterBinder {
 
     private void bindStorage(MeterRegistry registry) {
         StreamCounters counters = services.storageCounters();
-        bindTotal(registry, "appended.events", counters.appendedEvents(), "log events applied by this process's replicas");
+        bindTotal(
+                registry,
+                "appended.events",
+                counters.appendedEvents(),
+                "log events applied by this process's replicas");
         bindTotal(registry, "flushes", counters.flushes(), "flushes of stream memtables");
-        bindTotal(registry, "flushed.bytes", counters.flushedBytes(), "segment bytes written by flushes");
+        bindTotal(
+                registry,
+                "flushed.bytes",
+                counters.flushedBytes(),
+                "segment bytes written by flushes");
         bindTotal(registry, "merges", counters.merges(), "merges of stream segments");
-        bindTotal(registry, "merged.bytes", counters.mergedBytes(), "segment bytes written by merges");
-        bindTotal(registry, "expired.blocks", counters.expiredBlocks(), "blocks dropped by retention");
-        FunctionCounter.builder("lynse.stream.backpressure.seconds", counters.backpressureNanos(), nanos -> nanos.sum() / 1e9)
+        bindTotal(
+                registry,
+                "merged.bytes",
+                counters.mergedBytes(),
+                "segment bytes written by merges");
+        bindTotal(
+                registry,
+                "expired.blocks",
+                counters.expiredBlocks(),
+                "blocks dropped by retention");
+        FunctionCounter.builder(
+                        "lynse.stream.backpressure.seconds",
+                        counters.backpressureNanos(),
+                        nanos -> nanos.sum() / 1e9)
                 .description("time that writes waited for memtable memory")
                 .register(registry);
         Gauge.builder("lynse.stream.memtable.bytes", services, StreamServices::memtableBytes)
@@ -41,8 +63,11 @@ public final class StreamServiceMetrics implements MeterBinder {
                 .register(registry);
     }
 
-    private static void bindTotal(MeterRegistry registry, String name, LongAdder total, String description) {
-        FunctionCounter.builder("lynse.stream." + name, total, LongAdder::sum).description(description).register(registry);
+    private static void bindTotal(
+            MeterRegistry registry, String name, LongAdder total, String description) {
+        FunctionCounter.builder("lynse.stream." + name, total, LongAdder::sum)
+                .description(description)
+                .register(registry);
     }
 
     private void bindQueries(MeterRegistry registry) {

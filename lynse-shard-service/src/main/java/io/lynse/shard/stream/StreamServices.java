@@ -1,8 +1,6 @@
 package io.lynse.shard.stream;
 
-import io.lynse.streams.flush.StreamCounters;
 import io.lynse.engine.Engine;
-import io.lynse.http.logs.LogApiSettings;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.execution.ShardQueryStats;
@@ -10,9 +8,8 @@ import io.lynse.storage.dataset.DatasetFormat;
 import io.lynse.streams.StreamFormat;
 import io.lynse.streams.StreamResources;
 import io.lynse.streams.StreamSettings;
+import io.lynse.streams.flush.StreamCounters;
 import io.lynse.streams.segment.Compression;
-
-import java.util.Locale;
 
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
@@ -23,12 +20,6 @@ public final class StreamServices implements AutoCloseable {
      */
     public record Options(Compression compression, long cacheBytesMax) {
         public static final Options DEFAULT = new Options(Compression.LZ4, 64 << 20);
-
-        public static Options of(LogApiSettings logs) {
-            return new Options(
-                    Compression.valueOf(logs.compression().toUpperCase(Locale.ROOT)),
-                    logs.cacheMaxBytes().toBytes());
-        }
     }
 
     private final StreamResources resources;
