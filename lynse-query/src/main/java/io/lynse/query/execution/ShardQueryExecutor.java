@@ -1,20 +1,260 @@
 package io.lynse.query.execution;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
+import io.lynse.query.aggregate.Aggregation;
+import io.lynse.query.aggregate.ChunkAggregator;
+import io.lynse.query.aggregate.GroupTable;
+import io.lynse.query.api.QueryException;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.plan.QueryPlan;
+import io.lynse.query.plan.QueryPlanner;
+import io.lynse.query.plan.RowOrder;
+import io.lynse.query.plan.ShardStep;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.transform.EventSelection;
 
-/** Runs the shard side of log queries. One instance serves all replicas of a process. */
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Runs the shard side of log queries. One instance serves all replicas of a process. Thread-safe.
+ *
+ * <p>The calling thread plans a request and then waits. The executor's own threads read the events.
+ */
 public final class ShardQueryExecutor implements AutoCloseable {
-    public ShardQueryExecutor(ShardQuerySettings settings) {}
+    /** The events that one live request covers, so that a backlog is read in bounded steps. */
+    private static final long LIVE_EVENTS_MAX = 1 << 18;
 
+    /** How long a later page waits for this replica to apply the events of the first page. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final int requestsMax;
+    private final Semaphore admission;
+    private final ScanThreads threads;
+    private final MemoryBudget memory;
+    private final int pageBytesMax;
+    private final ShardResultCache cache;
+    private final LongAdder requests = new LongAdder();
+    private final LongAdder rejectedRequests = new LongAdder();
+    private final LongAdder scannedEvents = new LongAdder();
+
+    public ShardQueryExecutor(ShardQuerySettings settings) {
+        requestsMax = settings.queuedRequestsMax();
+        admission = new Semaphore(requestsMax);
+        threads = new ScanThreads(settings.threads(), requestsMax);
+        memory = new MemoryBudget("of log queries", settings.memoryBytesMax());
+        pageBytesMax =
+                Math.clamp(settings.memoryBytesMax() / 16, 1, ShardRequest.PageSize.BYTES_MAX);
+        long eighthOfHeap = Runtime.getRuntime().maxMemory() / 8;
+        cache = new ShardResultCache(Math.min(settings.cacheBytesMax(), eighthOfHeap));
+    }
+
+    /**
+     * Answers a request of {@link DistributedQueries}. Blocks, and can wait for new events for
+     * several seconds. An error of the query is encoded in the response, which the caller must not
+     * modify.
+     *
+     * @throws LynseException if this replica cannot answer, but another member of its group might
+     */
     public byte[] execute(byte[] request, EventSource source, Deadline deadline) {
-        throw new UnsupportedOperationException();
+        ShardRequest decoded = ShardRequest.decode(request);
+        requests.increment();
+        awaitEvents(decoded, source, deadline);
+        try (EventSnapshot snapshot = source.snapshot()) {
+            if (decoded instanceof ShardRequest.Streams)
+                return ShardResponse.streams(snapshot.streams());
+            if (decoded instanceof ShardRequest.Live live
+                    && snapshot.lastSequence() <= live.afterSequence())
+                return ResultPage.encode(
+                        new ResultPage.Header(live.afterSequence(), 0, 0, false), List.of());
+            if (!isRepeatable(decoded)) return admitAndRun(decoded, snapshot, deadline);
+            var key =
+                    new ShardResultCache.Key(
+                            snapshot.version(),
+                            snapshot.lastSequence(),
+                            ByteBuffer.wrap(request.clone()));
+            byte[] response = cache.get(key);
+            if (response == null) {
+                response = admitAndRun(decoded, snapshot, deadline);
+                cache.put(key, response);
+            }
+            return response;
+        } catch (QueryException failure) {
+            return ShardResponse.failure(failure);
+        }
+    }
+
+    private static void awaitEvents(ShardRequest request, EventSource source, Deadline deadline) {
+        if (request instanceof ShardRequest.Live live) {
+            Duration wait =
+                    Duration.ofMillis(Math.min(live.waitMillis(), deadline.remainingMillis() / 2));
+            source.awaitEventsAfter(live.afterSequence(), deadline.atMost(wait));
+        } else if (request instanceof ShardRequest.Page page && page.after() != null) {
+            source.awaitEventsAfter(page.lastSequence() - 1, deadline.atMost(CATCH_UP_TIMEOUT));
+        }
+    }
+
+    /**
+     * Returns false for a request with a cursor. Caching those would let one export fill the cache.
+     */
+    private static boolean isRepeatable(ShardRequest request) {
+        if (request instanceof ShardRequest.Page page)
+            return page.after() == null && !page.catchUp();
+        return !(request instanceof ShardRequest.Live);
+    }
+
+    private byte[] admitAndRun(ShardRequest request, EventSnapshot snapshot, Deadline deadline) {
+        if (!admission.tryAcquire()) {
+            rejectedRequests.increment();
+            throw new LynseException(
+                    new LynseError.Overloaded(
+                            "the node is already running " + requestsMax + " log query requests",
+                            RETRY_AFTER));
+        }
+        try (var budget = new QueryBudget(memory, deadline)) {
+            return switch (request) {
+                case ShardRequest.Aggregate aggregate ->
+                        aggregate(aggregate.scope(), snapshot, budget);
+                case ShardRequest.Page page -> page(page, snapshot, budget);
+                case ShardRequest.Live live -> live(live, snapshot, budget);
+                case ShardRequest.Fields _ -> fields(snapshot, budget);
+                case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
+            };
+        } finally {
+            admission.release();
+        }
+    }
+
+    /** The response has the number of scanned events, and then the group table. */
+    private byte[] aggregate(ShardRequest.Scope scope, EventSnapshot snapshot, QueryBudget budget) {
+        QueryPlan plan = QueryPlanner.plan(scope.text());
+        Aggregation aggregation = ((ShardStep.Aggregate) plan.shardStep()).aggregation();
+        EventRange range = EventRange.of(scope, Long.MAX_VALUE);
+        var tables = new ArrayList<GroupTable>();
+        var scanned = new AtomicLong();
+        threads.<StreamChunk>forEach(
+                range.chunks(snapshot, plan::readsStream),
+                budget,
+                () -> {
+                    var aggregator = new ChunkAggregator(aggregation, plan.selection(), budget);
+                    tables.add(aggregator.table());
+                    return source ->
+                            scanned.addAndGet(
+                                    addChunk(source, range, plan.selection(), aggregator));
+                });
+        scannedEvents.add(scanned.get());
+        if (tables.isEmpty()) tables.add(new GroupTable(aggregation, budget));
+        return threads.call(
+                budget,
+                () -> {
+                    GroupTable merged = tables.getFirst();
+                    for (GroupTable other : tables.subList(1, tables.size())) {
+                        var partial = new ValueOutput();
+                        other.drainTo(partial);
+                        merged.merge(new ValueInput(partial.take()));
+                    }
+                    ValueOutput out = ShardResponse.success().writeLong(scanned.get());
+                    merged.drainTo(out);
+                    return out.take();
+                });
+    }
+
+    /** Returns the number of the chunk's events that are in the range. */
+    private static int addChunk(
+            StreamChunk source,
+            EventRange range,
+            EventSelection selection,
+            ChunkAggregator aggregator) {
+        EventChunk chunk = source.chunk();
+        if (range.contains(chunk) && aggregator.tryAddUnread(source.stream(), chunk))
+            return chunk.size();
+        ChunkReader reader = chunk.open();
+        BitSet rows = range.rows(chunk, reader);
+        int inRange = rows.cardinality();
+        selection.filter(source.stream(), reader, rows);
+        aggregator.add(source.stream(), chunk, reader, rows);
+        return inRange;
+    }
+
+    private byte[] page(ShardRequest.Page page, EventSnapshot snapshot, QueryBudget budget) {
+        long lastSequence = page.after() == null ? snapshot.lastSequence() : page.lastSequence();
+        if (snapshot.lastSequence() < lastSequence)
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the replica has not applied the events of the query's first page",
+                            RETRY_AFTER));
+        String text = page.scope().text();
+        QueryPlan plan =
+                page.catchUp()
+                        ? QueryPlanner.planLive(text, RowOrder.NEWEST_FIRST)
+                        : QueryPlanner.plan(text);
+        EventRange range = EventRange.of(page.scope(), lastSequence);
+        var scan =
+                new PageScan(plan, range, page.after(), fit(page.size()), page.countMax(), budget);
+        return run(scan, range.chunks(snapshot, plan::readsStream));
+    }
+
+    private byte[] live(ShardRequest.Live live, EventSnapshot snapshot, QueryBudget budget) {
+        QueryPlan plan = QueryPlanner.planLive(live.text(), RowOrder.ARRIVAL);
+        long last = Math.min(snapshot.lastSequence(), live.afterSequence() + LIVE_EVENTS_MAX);
+        var range = new EventRange(Long.MIN_VALUE, Long.MAX_VALUE, live.afterSequence(), last);
+        var scan = new PageScan(plan, range, null, fit(live.size()), 0, budget);
+        return run(scan, range.chunks(snapshot, plan::readsStream));
+    }
+
+    /** Reduces a page so that several fit into this node's memory budget. */
+    private ShardRequest.PageSize fit(ShardRequest.PageSize size) {
+        return new ShardRequest.PageSize(
+                Math.min(size.rowsMax(), 1 + pageBytesMax / 128),
+                Math.min(size.bytesMax(), pageBytesMax));
+    }
+
+    private byte[] run(PageScan scan, List<StreamChunk> chunks) {
+        byte[] response = scan.run(chunks, threads);
+        scannedEvents.add(scan.scanned());
+        return response;
+    }
+
+    private byte[] fields(EventSnapshot snapshot, QueryBudget budget) {
+        var counts = new FieldCounts(budget);
+        threads.<StreamChunk>forEach(
+                EventRange.ALL.chunks(snapshot, _ -> true),
+                budget,
+                () -> source -> counts.addAll(source.chunk().open().fieldSummaries()));
+        return counts.write(ShardResponse.success()).take();
     }
 
     public ShardQueryStats stats() {
-        return new ShardQueryStats(0, 0, 0, 0, 0, 0, 0, 0);
+        return new ShardQueryStats(
+                requests.sum(),
+                rejectedRequests.sum(),
+                scannedEvents.sum(),
+                cache.hits(),
+                cache.misses(),
+                cache.bytes(),
+                memory.usedBytes(),
+                requestsMax - admission.availablePermits());
     }
 
+    /** Makes running and later requests fail with Unavailable. */
     @Override
-    public void close() {}
+    public void close() {
+        threads.close();
+    }
 }

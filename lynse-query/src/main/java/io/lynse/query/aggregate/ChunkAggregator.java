@@ -1,0 +1,151 @@
+package io.lynse.query.aggregate;
+
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.expression.Row;
+import io.lynse.query.expression.Values;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.FieldColumn;
+import io.lynse.query.transform.EventSelection;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Adds the events of chunks to a group table. Not thread-safe. */
+public final class ChunkAggregator {
+    /** Marks a dictionary code whose value the accumulator skips. */
+    private static final Object SKIPPED = new Object();
+
+    private final Aggregation aggregation;
+    private final EventSelection selection;
+    private final QueryBudget budget;
+    private final GroupTable table;
+    private final boolean transformsRows;
+    private final boolean keysAreStored;
+    private final boolean needsOnlyChunkSize;
+    private final Row row = new Row();
+
+    public ChunkAggregator(Aggregation aggregation, EventSelection selection, QueryBudget budget) {
+        this.aggregation = aggregation;
+        this.selection = selection;
+        this.budget = budget;
+        table = new GroupTable(aggregation, budget);
+        transformsRows = selection.needsTransforms(aggregation.reads());
+        keysAreStored = aggregation.keys().stream().noneMatch(selection::mayChange);
+        needsOnlyChunkSize =
+                selection.keepsAll()
+                        && keysAreStored
+                        && aggregation.inputs().isEmpty()
+                        && aggregation.keys().stream()
+                                .skip(aggregation.isTimechart() ? 1 : 0)
+                                .allMatch(LogEvent.INDEX::equals);
+    }
+
+    public GroupTable table() {
+        return table;
+    }
+
+    /**
+     * Adds all events of a chunk without reading it, if the query only counts and they all belong
+     * to one group. Otherwise returns false.
+     */
+    public boolean tryAddUnread(String stream, EventChunk chunk) {
+        if (!needsOnlyChunkSize) return false;
+        if (aggregation.isTimechart()
+                && bucket(chunk.minTimeNanos()) != bucket(chunk.maxTimeNanos())) return false;
+        row.reset(
+                Map.of(
+                        LogEvent.INDEX,
+                        stream,
+                        LogEvent.TIME,
+                        Values.instant(chunk.minTimeNanos())));
+        Objects.requireNonNull(table.groupOf(row)).rows += chunk.size();
+        return true;
+    }
+
+    /** Adds the given rows of a chunk, which have passed the selection's chunk filters. */
+    public void add(String stream, EventChunk chunk, ChunkReader reader, BitSet rows) {
+        if (rows.isEmpty()) return;
+        KeySlots slots = keysAreStored ? slots(chunk, reader, rows) : null;
+        var groupOfSlot = new GroupTable.GroupState[slots == null ? 0 : slots.count()];
+        var arguments = new Argument[aggregation.inputs().size()];
+        Arrays.setAll(arguments, i -> argument(aggregation.inputs().get(i), reader));
+        int visited = 0;
+        for (int at = rows.nextSetBit(0); at >= 0; at = rows.nextSetBit(at + 1)) {
+            budget.checkDeadline(visited++);
+            row.reset(stream, reader, at);
+            if (transformsRows && !selection.transform(row)) continue;
+            GroupTable.GroupState group = slots == null ? null : groupOfSlot[slots.slot(at)];
+            if (group == null) {
+                group = table.groupOf(row);
+                if (group == null) continue;
+                if (slots != null) groupOfSlot[slots.slot(at)] = group;
+            }
+            group.rows++;
+            RowTime time =
+                    aggregation.needsTime()
+                            ? RowTime.of(row, reader.timesNanos()[at], reader.sequence(at))
+                            : RowTime.UNUSED;
+            for (int i = 0; i < arguments.length; i++) {
+                Object value = arguments[i].valueAt(at);
+                if (value != null) group.accumulators[i].add(value, time);
+            }
+        }
+    }
+
+    /** Returns null if a key has no dictionary codes. */
+    private @Nullable KeySlots slots(EventChunk chunk, ChunkReader reader, BitSet rows) {
+        var slots = new KeySlots(rows);
+        List<String> fields = aggregation.keys();
+        if (aggregation.isTimechart()) {
+            long first = bucket(chunk.minTimeNanos());
+            long more = bucket(chunk.maxTimeNanos()) - first;
+            if (more < 0 || more >= Integer.MAX_VALUE) return null;
+            if (more > 0) {
+                long[] times = reader.timesNanos();
+                slots.refine((int) more + 1, at -> (int) (bucket(times[at]) - first));
+            }
+            fields = fields.subList(1, fields.size());
+        }
+        for (String field : fields) {
+            if (field.equals(LogEvent.INDEX)) continue;
+            String name = Row.columnName(field);
+            if (name == null) return null;
+            FieldColumn column = reader.column(name);
+            if (column != null) slots.refine(column.codeCount(), column::code);
+        }
+        return slots;
+    }
+
+    private long bucket(long timeNanos) {
+        return Math.floorDiv(timeNanos, aggregation.spanNanos());
+    }
+
+    /** Supplies the converted argument of one accumulator for the current row. */
+    private interface Argument {
+        @Nullable Object valueAt(int position);
+    }
+
+    private Argument argument(Aggregation.Input input, ChunkReader reader) {
+        String field = input.field();
+        String name = field == null || selection.mayChange(field) ? null : Row.columnName(field);
+        if (name == null) return _ -> input.kind().convert(input.argument().evaluate(row));
+        FieldColumn column = reader.column(name);
+        if (column == null) return _ -> null;
+        var converted = new Object[column.codeCount()];
+        return position -> {
+            int code = column.code(position);
+            if (converted[code] == null)
+                converted[code] =
+                        Objects.requireNonNullElse(
+                                input.kind().convert(column.value(code)), SKIPPED);
+            return SKIPPED.equals(converted[code]) ? null : converted[code];
+        };
+    }
+}

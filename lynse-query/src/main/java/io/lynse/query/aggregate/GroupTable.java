@@ -1,0 +1,201 @@
+package io.lynse.query.aggregate;
+
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.expression.Row;
+import io.lynse.query.expression.Values;
+import io.lynse.query.syntax.AggregateCall;
+import io.lynse.query.syntax.Stage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The groups of one aggregation, with their partial states. Not thread-safe.
+ *
+ * <p>The encoding is the number of groups, and for each group its key values, its row count, and
+ * the state of each accumulator.
+ */
+public final class GroupTable {
+    public static final int GROUPS_MAX = 1_000_000;
+
+    private static final int GROUP_BYTES = 112;
+    private static final int ACCUMULATOR_BYTES = 96;
+
+    /** The state of one group. */
+    static final class GroupState {
+        final List<@Nullable Object> keyValues;
+        final Accumulator[] accumulators;
+        long rows;
+
+        private GroupState(List<@Nullable Object> keyValues, Accumulator[] accumulators) {
+            this.keyValues = keyValues;
+            this.accumulators = accumulators;
+        }
+    }
+
+    private final Aggregation aggregation;
+    private final QueryBudget budget;
+    private final TableMemory memory;
+    private final Map<@Nullable Object, GroupState> groups = new HashMap<>();
+    private long addedRows;
+
+    public GroupTable(Aggregation aggregation, QueryBudget budget) {
+        this.aggregation = aggregation;
+        this.budget = budget;
+        memory = new TableMemory(budget);
+    }
+
+    /** Adds the next row of an ordered input. */
+    public void add(Row row) {
+        GroupState group = groupOf(row);
+        if (group == null) return;
+        group.rows++;
+        RowTime time = aggregation.needsTime() ? RowTime.of(row, 0, addedRows++) : RowTime.UNUSED;
+        for (int i = 0; i < group.accumulators.length; i++) {
+            Aggregation.Input input = aggregation.inputs().get(i);
+            Object value = input.kind().convert(input.argument().evaluate(row));
+            if (value != null) group.accumulators[i].add(value, time);
+        }
+    }
+
+    /** Returns the row's group, or null if the aggregation skips the row. */
+    @Nullable GroupState groupOf(Row row) {
+        List<@Nullable Object> keyValues = aggregation.keyValues(row);
+        return keyValues == null ? null : group(keyValues);
+    }
+
+    private GroupState group(List<@Nullable Object> keyValues) {
+        Object key = hashKey(keyValues);
+        GroupState group = groups.get(key);
+        if (group == null) return newGroup(key, keyValues);
+        for (int i = 0; i < keyValues.size(); i++) {
+            if (GroupValues.isPreferred(keyValues.get(i), group.keyValues.get(i)))
+                group.keyValues.set(i, keyValues.get(i));
+        }
+        return group;
+    }
+
+    private static @Nullable Object hashKey(List<@Nullable Object> keyValues) {
+        if (keyValues.size() == 1) return Values.groupKey(keyValues.getFirst());
+        List<@Nullable Object> key = new ArrayList<>(keyValues.size());
+        for (Object value : keyValues) key.add(Values.groupKey(value));
+        return key;
+    }
+
+    private GroupState newGroup(@Nullable Object key, List<@Nullable Object> keyValues) {
+        if (groups.size() == GROUPS_MAX) throw QueryBudget.exceeded(GROUPS_MAX + " groups");
+        var accumulators = new Accumulator[aggregation.inputs().size()];
+        memory.add(
+                GROUP_BYTES
+                        + QueryBudget.sizeOf(key)
+                        + (long) ACCUMULATOR_BYTES * accumulators.length);
+        Arrays.setAll(accumulators, i -> aggregation.inputs().get(i).kind().create(memory));
+        var group = new GroupState(keyValues, accumulators);
+        groups.put(key, group);
+        return group;
+    }
+
+    /** Writes the partial states, empties the table, and releases its memory. */
+    public void drainTo(ValueOutput out) {
+        out.writeLong(groups.size());
+        long written = 0;
+        for (GroupState group : groups.values()) {
+            budget.checkDeadline(written++);
+            out.writeValues(group.keyValues).writeLong(group.rows);
+            for (Accumulator accumulator : group.accumulators) accumulator.write(out);
+        }
+        groups.clear();
+        memory.releaseAll();
+    }
+
+    /** Merges the partial states that {@link #drainTo} wrote. */
+    public void merge(ValueInput in) {
+        for (int left = in.readCount(); left > 0; left--) {
+            budget.checkDeadline(left);
+            GroupState group = group(in.readValues());
+            group.rows += in.readLong();
+            for (Accumulator accumulator : group.accumulators) accumulator.merge(in);
+        }
+    }
+
+    /** Returns whether a result is an estimate. */
+    public boolean isApproximate() {
+        return groups.values().stream()
+                .flatMap(group -> Arrays.stream(group.accumulators))
+                .anyMatch(Accumulator::isApproximate);
+    }
+
+    /**
+     * Passes the result rows to the consumer until it returns false. Rows are sorted by their keys,
+     * so that an offset means the same in repeated queries.
+     */
+    public void emit(Predicate<Map<String, Object>> consumer) {
+        if (aggregation.keys().isEmpty()) group(new ArrayList<>());
+        var sorted = new ArrayList<>(groups.values());
+        Stage.Top top = aggregation.top();
+        if (top != null) {
+            emitTop(top, sorted, consumer);
+            return;
+        }
+        sorted.sort(byKeys(aggregation.keys().size()));
+        for (int i = 0; i < sorted.size(); i++) {
+            budget.checkDeadline(i);
+            if (!consumer.test(resultRow(sorted.get(i)))) return;
+        }
+    }
+
+    private static Comparator<GroupState> byKeys(int count) {
+        return (a, b) -> GroupValues.compare(a.keyValues, b.keyValues, count);
+    }
+
+    private Map<String, Object> resultRow(GroupState group) {
+        var row = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < group.keyValues.size(); i++) {
+            Object value = group.keyValues.get(i);
+            if (value != null) row.put(aggregation.keys().get(i), value);
+        }
+        for (int i = 0; i < aggregation.calls().size(); i++) {
+            AggregateCall call = aggregation.calls().get(i);
+            int input = aggregation.inputOfCall(i);
+            Object value =
+                    input == Aggregation.ROW_COUNT
+                            ? Long.valueOf(group.rows)
+                            : group.accumulators[input].result(call);
+            if (value != null) row.put(call.name(), value);
+        }
+        return row;
+    }
+
+    private void emitTop(
+            Stage.Top top, List<GroupState> all, Predicate<Map<String, Object>> consumer) {
+        Comparator<GroupState> byPartition = byKeys(top.by().size());
+        all.sort(
+                byPartition
+                        .thenComparingLong(group -> top.rare() ? group.rows : -group.rows)
+                        .thenComparing(byKeys(aggregation.keys().size())));
+        int end = 0;
+        while (end < all.size()) {
+            int start = end;
+            long total = 0;
+            while (end < all.size() && byPartition.compare(all.get(start), all.get(end)) == 0)
+                total += all.get(end++).rows;
+            for (int i = start; i < end && i - start < top.count(); i++) {
+                budget.checkDeadline(i);
+                Map<String, Object> row = resultRow(all.get(i));
+                row.put(Aggregation.COUNT, all.get(i).rows);
+                row.put(Aggregation.PERCENT, 100.0 * all.get(i).rows / total);
+                if (!consumer.test(row)) return;
+            }
+        }
+    }
+}

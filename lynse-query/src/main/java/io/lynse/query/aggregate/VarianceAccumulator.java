@@ -1,0 +1,51 @@
+package io.lynse.query.aggregate;
+
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.syntax.AggregateCall;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the sample variance and standard deviation with Welford's update and the merge of Chan
+ * et al. Unlike a sum of squares, these stay accurate when the mean is large.
+ */
+final class VarianceAccumulator implements Accumulator {
+    private long count;
+    private double mean;
+    private double squaredDeviations;
+
+    @Override
+    public void add(Object value, RowTime time) {
+        double number = ((Number) value).doubleValue();
+        double delta = number - mean;
+        count++;
+        mean += delta / count;
+        squaredDeviations += delta * (number - mean);
+    }
+
+    @Override
+    public void write(ValueOutput out) {
+        out.writeLong(count).writeDouble(mean).writeDouble(squaredDeviations);
+    }
+
+    @Override
+    public void merge(ValueInput in) {
+        long otherCount = in.readLong();
+        double delta = in.readDouble() - mean;
+        squaredDeviations += in.readDouble();
+        if (otherCount == 0) return;
+        double otherShare = (double) otherCount / (count + otherCount);
+        squaredDeviations += count * otherShare * delta * delta;
+        mean += delta * otherShare;
+        count += otherCount;
+    }
+
+    @Override
+    public @Nullable Object result(AggregateCall call) {
+        if (count < 2) return null;
+        double variance = squaredDeviations / (count - 1);
+        return Accumulator.finite(
+                call.kind() == AggregateCall.Kind.VAR ? variance : Math.sqrt(variance));
+    }
+}

@@ -1,0 +1,109 @@
+package io.lynse.query.budget;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.MemoryBudget;
+import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/** The memory and the time that one query may use on one node. Thread-safe. */
+public final class QueryBudget implements AutoCloseable {
+    private static final int OBJECT_BYTES = 48;
+
+    private final MemoryBudget memory;
+    private final MemoryBudget.Share share;
+    private final Deadline deadline;
+
+    /**
+     * @param memory the budget that all queries share
+     */
+    public QueryBudget(MemoryBudget memory, Deadline deadline) {
+        this.memory = memory;
+        this.share = memory.share();
+        this.deadline = deadline;
+    }
+
+    /** Estimates the heap size of a value, or of a map or list of values. */
+    public static long sizeOf(@Nullable Object value) {
+        return switch (value) {
+            case null -> 0;
+            case String text -> OBJECT_BYTES + 2L * text.length();
+            case List<?> list -> {
+                long bytes = OBJECT_BYTES;
+                for (Object element : list) bytes += Long.BYTES + sizeOf(element);
+                yield bytes;
+            }
+            case Map<?, ?> map -> {
+                long bytes = 2 * OBJECT_BYTES;
+                for (Map.Entry<?, ?> entry : map.entrySet())
+                    bytes += OBJECT_BYTES + sizeOf(entry.getKey()) + sizeOf(entry.getValue());
+                yield bytes;
+            }
+            default -> OBJECT_BYTES / 2;
+        };
+    }
+
+    /** Returns the error for a query that needs more than a limit allows. */
+    public static QueryException exceeded(String limit) {
+        return new QueryException(
+                QueryException.Code.QUERY_MEMORY_EXCEEDED,
+                "The query needs more than " + limit + ".",
+                "Narrow the time range or the search, or group by fields with fewer values.");
+    }
+
+    /**
+     * Reserves memory. Throws QUERY_MEMORY_EXCEEDED if this query alone exceeds the shared budget,
+     * and TOO_MANY_REQUESTS if other queries hold the missing part.
+     */
+    public void reserve(long bytes) {
+        try {
+            share.grow(bytes);
+        } catch (LynseException refused) {
+            if (refused.error() instanceof LynseError.PayloadTooLarge
+                    || share.bytes() + bytes > memory.bytesMax())
+                throw exceeded(memory.bytesMax() + " bytes of memory on one node");
+            throw new QueryException(
+                    QueryException.Code.TOO_MANY_REQUESTS,
+                    "Other queries are using the node's query memory.",
+                    "Retry later.");
+        }
+    }
+
+    public void release(long bytes) {
+        share.shrink(bytes);
+    }
+
+    public Deadline deadline() {
+        return deadline;
+    }
+
+    /** Throws QUERY_TIMEOUT if the deadline has passed. */
+    public void checkDeadline() {
+        if (deadline.passed()) throw timeout();
+    }
+
+    /**
+     * Checks the deadline in one of 256 iterations of a loop, because reading the clock is slow.
+     */
+    public void checkDeadline(long iteration) {
+        if ((iteration & 0xff) == 0xff) checkDeadline();
+    }
+
+    public static QueryException timeout() {
+        return new QueryException(
+                QueryException.Code.QUERY_TIMEOUT,
+                "The query did not finish within its time limit.",
+                "Narrow the time range or the search.");
+    }
+
+    /** Releases all memory of the query. */
+    @Override
+    public void close() {
+        share.close();
+    }
+}

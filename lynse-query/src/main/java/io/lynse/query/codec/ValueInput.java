@@ -1,0 +1,116 @@
+package io.lynse.query.codec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads what a {@link ValueOutput} wrote. Malformed input causes an IllegalArgumentException. Not
+ * thread-safe.
+ */
+public final class ValueInput {
+    private final byte[] bytes;
+    private int position;
+
+    public ValueInput(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    /** Returns the size of the whole message. */
+    public int length() {
+        return bytes.length;
+    }
+
+    public byte readByte() {
+        if (position == bytes.length) throw malformed();
+        return bytes[position++];
+    }
+
+    public boolean readBoolean() {
+        return readByte() != 0;
+    }
+
+    public long readLong() {
+        long zigzag = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            byte next = readByte();
+            zigzag |= (next & 0x7fL) << shift;
+            if (next >= 0) return (zigzag >>> 1) ^ -(zigzag & 1);
+        }
+        throw malformed();
+    }
+
+    public int readInt() {
+        long value = readLong();
+        if (value != (int) value) throw malformed();
+        return (int) value;
+    }
+
+    /** Reads the number of elements that follow, each of which has at least one byte. */
+    public int readCount() {
+        int count = readInt();
+        if (count < 0 || count > bytes.length - position) throw malformed();
+        return count;
+    }
+
+    public double readDouble() {
+        long bits = 0;
+        for (int i = 0; i < Double.BYTES; i++) bits = (bits << 8) | (readByte() & 0xff);
+        return Double.longBitsToDouble(bits);
+    }
+
+    public byte[] readBytes() {
+        int length = readCount();
+        position += length;
+        return Arrays.copyOfRange(bytes, position - length, position);
+    }
+
+    public String readString() {
+        int length = readCount();
+        position += length;
+        return new String(bytes, position - length, length, StandardCharsets.UTF_8);
+    }
+
+    public @Nullable Object readNullableValue() {
+        return switch (readByte()) {
+            case ValueOutput.NULL -> null;
+            case ValueOutput.STRING -> readString();
+            case ValueOutput.LONG -> Long.valueOf(readLong());
+            case ValueOutput.DOUBLE -> Double.valueOf(readDouble());
+            case ValueOutput.BOOLEAN -> Boolean.valueOf(readBoolean());
+            case ValueOutput.TIME -> Instant.ofEpochSecond(readLong(), readInt());
+            case ValueOutput.LIST -> readValues();
+            default -> throw malformed();
+        };
+    }
+
+    public Object readValue() {
+        Object value = readNullableValue();
+        if (value == null) throw malformed();
+        return value;
+    }
+
+    public List<@Nullable Object> readValues() {
+        int count = readCount();
+        List<@Nullable Object> values = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) values.add(readNullableValue());
+        return values;
+    }
+
+    public Map<String, Object> readRow() {
+        int count = readCount();
+        Map<String, Object> row = LinkedHashMap.newLinkedHashMap(count);
+        for (int i = 0; i < count; i++) row.put(readString(), readValue());
+        return row;
+    }
+
+    private IllegalArgumentException malformed() {
+        return new IllegalArgumentException("malformed query message at byte " + position);
+    }
+}

@@ -1,0 +1,118 @@
+package io.lynse.query.codec;
+
+import io.lynse.query.budget.QueryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Writes a message for {@link ValueInput}. Not thread-safe.
+ *
+ * <p>An integer is a zigzag varint. A double is 8 bytes, big-endian. A byte array is its length and
+ * its bytes, and a string is a byte array of UTF-8. A value is one of the tag bytes below and then
+ * its content: a time has seconds and nanoseconds, and a list has its size and its values. A row is
+ * its size, and then a string and a value for each field.
+ */
+public final class ValueOutput {
+    /** The size limit of a message. It is below the limit of the transport. */
+    public static final int BYTES_MAX = 48 << 20;
+
+    static final byte NULL = 0;
+    static final byte STRING = 1;
+    static final byte LONG = 2;
+    static final byte DOUBLE = 3;
+    static final byte BOOLEAN = 4;
+    static final byte TIME = 5;
+    static final byte LIST = 6;
+
+    private byte[] bytes = new byte[256];
+    private int size;
+
+    public ValueOutput writeByte(int value) {
+        reserve(1);
+        bytes[size++] = (byte) value;
+        return this;
+    }
+
+    public ValueOutput writeBoolean(boolean value) {
+        return writeByte(value ? 1 : 0);
+    }
+
+    public ValueOutput writeLong(long value) {
+        reserve(10);
+        long rest = (value << 1) ^ (value >> 63);
+        for (; (rest & ~0x7fL) != 0; rest >>>= 7) bytes[size++] = (byte) (rest | 0x80);
+        bytes[size++] = (byte) rest;
+        return this;
+    }
+
+    public ValueOutput writeDouble(double value) {
+        reserve(Double.BYTES);
+        long bits = Double.doubleToRawLongBits(value);
+        for (int shift = 56; shift >= 0; shift -= 8) bytes[size++] = (byte) (bits >>> shift);
+        return this;
+    }
+
+    public ValueOutput writeBytes(byte[] value) {
+        return writeLong(value.length).append(value);
+    }
+
+    /** Appends bytes that are already encoded. */
+    public ValueOutput append(byte[] encoded) {
+        reserve(encoded.length);
+        System.arraycopy(encoded, 0, bytes, size, encoded.length);
+        size += encoded.length;
+        return this;
+    }
+
+    public ValueOutput writeString(String value) {
+        return writeBytes(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public ValueOutput writeValue(@Nullable Object value) {
+        return switch (value) {
+            case null -> writeByte(NULL);
+            case String text -> writeByte(STRING).writeString(text);
+            case Long number -> writeByte(LONG).writeLong(number);
+            case Double number -> writeByte(DOUBLE).writeDouble(number);
+            case Boolean truth -> writeByte(BOOLEAN).writeBoolean(truth);
+            case Instant time ->
+                    writeByte(TIME).writeLong(time.getEpochSecond()).writeLong(time.getNano());
+            case List<?> list -> writeByte(LIST).writeValues(list);
+            default -> throw new IllegalArgumentException("not a query value: " + value.getClass());
+        };
+    }
+
+    public ValueOutput writeValues(Collection<? extends @Nullable Object> values) {
+        writeLong(values.size());
+        for (Object value : values) writeValue(value);
+        return this;
+    }
+
+    public ValueOutput writeRow(Map<String, Object> row) {
+        writeLong(row.size());
+        row.forEach((name, value) -> writeString(name).writeValue(value));
+        return this;
+    }
+
+    /** Returns the bytes that were written, and empties this output. */
+    public byte[] take() {
+        byte[] message = Arrays.copyOf(bytes, size);
+        size = 0;
+        return message;
+    }
+
+    private void reserve(int more) {
+        long needed = (long) size + more;
+        if (needed <= bytes.length) return;
+        if (needed > BYTES_MAX)
+            throw QueryBudget.exceeded((BYTES_MAX >> 20) + " MiB for the result of one shard");
+        bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, (int) needed, BYTES_MAX));
+    }
+}

@@ -1,0 +1,69 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.StreamSummary;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The events of a shard that a request covers. The times and {@code lastSequence} are inclusive.
+ */
+record EventRange(long minTimeNanos, long maxTimeNanos, long afterSequence, long lastSequence) {
+    static final EventRange ALL = new EventRange(Long.MIN_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE);
+
+    static EventRange of(ShardRequest.Scope scope, long lastSequence) {
+        return new EventRange(scope.minTimeNanos(), scope.maxTimeNanos(), 0, lastSequence);
+    }
+
+    /** Returns the chunks of the selected streams that can have events in this range. */
+    List<StreamChunk> chunks(EventSnapshot snapshot, Predicate<String> streams) {
+        var chunks = new ArrayList<StreamChunk>();
+        if (minTimeNanos > maxTimeNanos) return chunks;
+        for (StreamSummary stream : snapshot.streams()) {
+            if (!streams.test(stream.name())) continue;
+            for (EventChunk chunk :
+                    snapshot.chunks(stream.name(), minTimeNanos, maxTimeNanos, afterSequence)) {
+                if (chunk.firstSequence() <= lastSequence)
+                    chunks.add(new StreamChunk(stream.name(), chunk));
+            }
+        }
+        return chunks;
+    }
+
+    /** Returns whether all events of the chunk are in this range. */
+    boolean contains(EventChunk chunk) {
+        return containsTimes(chunk) && containsSequences(chunk);
+    }
+
+    private boolean containsTimes(EventChunk chunk) {
+        return chunk.minTimeNanos() >= minTimeNanos && chunk.maxTimeNanos() <= maxTimeNanos;
+    }
+
+    private boolean containsSequences(EventChunk chunk) {
+        return chunk.firstSequence() > afterSequence && chunk.lastSequence() <= lastSequence;
+    }
+
+    /** Returns the rows of the chunk that are in this range. */
+    BitSet rows(EventChunk chunk, ChunkReader reader) {
+        var rows = new BitSet(chunk.size());
+        rows.set(0, chunk.size());
+        if (!containsTimes(chunk)) {
+            long[] times = reader.timesNanos();
+            for (int row = 0; row < chunk.size(); row++) {
+                if (times[row] < minTimeNanos || times[row] > maxTimeNanos) rows.clear(row);
+            }
+        }
+        if (!containsSequences(chunk)) {
+            for (int row = 0; row < chunk.size(); row++) {
+                long sequence = reader.sequence(row);
+                if (sequence <= afterSequence || sequence > lastSequence) rows.clear(row);
+            }
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,95 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.expression.Row;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.transform.EventSelection;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * Reads and encodes the fields of the rows that a scan selected. Rows are read chunk by chunk, so
+ * each chunk is decoded once. Whenever the encoded rows exceed the size of a page, the last rows in
+ * page order are dropped.
+ */
+final class PageRows {
+    private final EventSelection selection;
+    private final @Nullable List<String> projection;
+    private final List<PageCandidates.Candidate> selected;
+    private final int bytesMax;
+    private final QueryBudget budget;
+    private final Map<Integer, byte[]> encoded = new HashMap<>();
+    private long bytes;
+    private long reservedBytes;
+    private int rowCount;
+
+    PageRows(
+            EventSelection selection,
+            @Nullable List<String> projection,
+            List<PageCandidates.Candidate> selected,
+            int bytesMax,
+            QueryBudget budget) {
+        this.selection = selection;
+        this.projection = projection;
+        this.selected = selected;
+        this.bytesMax = bytesMax;
+        this.budget = budget;
+        rowCount = selected.size();
+    }
+
+    /**
+     * Returns the first selected rows that fit into the page, and at least one if any is selected.
+     */
+    List<byte[]> read(ScanThreads threads) {
+        var indexesByChunk = new LinkedHashMap<StreamChunk, List<Integer>>();
+        for (int i = 0; i < selected.size(); i++)
+            indexesByChunk.computeIfAbsent(selected.get(i).source(), _ -> new ArrayList<>()).add(i);
+        threads.forEach(List.copyOf(indexesByChunk.values()), budget, () -> this::readChunk);
+        return IntStream.range(0, rowCount)
+                .mapToObj(index -> Objects.requireNonNull(encoded.get(index)))
+                .toList();
+    }
+
+    private void readChunk(List<Integer> indexes) {
+        if (!fits(indexes.getFirst())) return;
+        StreamChunk source = selected.get(indexes.getFirst()).source();
+        ChunkReader reader = source.chunk().open();
+        var row = new Row();
+        var buffer = new ValueOutput();
+        for (int index : indexes) {
+            if (!fits(index)) return;
+            budget.checkDeadline(index);
+            PageCandidates.Candidate candidate = selected.get(index);
+            selection.transform(row.reset(source.stream(), reader, candidate.row()));
+            if (projection != null) row.retain(projection);
+            add(index, ResultPage.encodeRow(candidate.position(), row.toMap(), buffer));
+        }
+    }
+
+    private synchronized boolean fits(int index) {
+        return index < rowCount;
+    }
+
+    private synchronized void add(int index, byte[] row) {
+        if (index >= rowCount) return;
+        encoded.put(index, row);
+        bytes += row.length;
+        while (bytes > bytesMax && rowCount > 1) {
+            byte[] dropped = encoded.remove(--rowCount);
+            if (dropped != null) bytes -= dropped.length;
+        }
+        if (bytes <= reservedBytes) return;
+        // The response is a second copy of the rows.
+        budget.reserve(2 * (bytes - reservedBytes));
+        reservedBytes = bytes;
+    }
+}

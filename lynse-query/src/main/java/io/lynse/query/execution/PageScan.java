@@ -1,0 +1,166 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.aggregate.GroupValues;
+import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.expression.Row;
+import io.lynse.query.plan.QueryPlan;
+import io.lynse.query.plan.RowOrder;
+import io.lynse.query.plan.RowPosition;
+import io.lynse.query.plan.ShardStep;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.transform.EventSelection;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Finds one page of rows on a shard. The first pass selects positions, and reads only the columns
+ * that the filters and the order need. {@link PageRows} then reads the fields of the selected rows.
+ *
+ * <p>If the order follows the rank (the time or the sequence number), chunks are visited by their
+ * first rank. Once the page is full, the remaining chunks are only counted, or skipped.
+ */
+final class PageScan {
+    /** The candidates that a thread collects before it takes the lock of the page. */
+    private static final int BATCH_ROWS = 256;
+
+    private final EventSelection selection;
+    private final ShardStep.Scan scan;
+    private final RowOrder order;
+    private final EventRange range;
+    private final @Nullable RowPosition after;
+    private final ShardRequest.PageSize size;
+    private final long countMax;
+    private final QueryBudget budget;
+    private final int direction;
+    private final boolean transformsRows;
+    private final PageCandidates candidates;
+    private final AtomicLong scanned = new AtomicLong();
+    private final AtomicLong matches = new AtomicLong();
+
+    /**
+     * @param countMax matches are counted at least up to this number
+     */
+    PageScan(
+            QueryPlan plan,
+            EventRange range,
+            @Nullable RowPosition after,
+            ShardRequest.PageSize size,
+            long countMax,
+            QueryBudget budget) {
+        this.selection = plan.selection();
+        this.scan = (ShardStep.Scan) plan.shardStep();
+        this.order = scan.order();
+        this.range = range;
+        this.after = after;
+        this.size = size;
+        this.countMax = countMax;
+        this.budget = budget;
+        direction = order.rankDirection(selection);
+        var keyFields = new ArrayList<>(scan.distinctFields());
+        order.keys().forEach(key -> keyFields.add(key.field()));
+        transformsRows = selection.needsTransforms(keyFields);
+        candidates = new PageCandidates(order, size.rowsMax(), budget);
+    }
+
+    /** Returns the encoded page. */
+    byte[] run(List<StreamChunk> chunks, ScanThreads threads) {
+        var ordered = new ArrayList<>(chunks);
+        if (after != null) ordered.removeIf(each -> precedes(lastRank(each.chunk()), after.rank()));
+        ordered.sort(
+                (a, b) -> direction * Long.compare(firstRank(a.chunk()), firstRank(b.chunk())));
+        threads.forEach(ordered, budget, () -> this::visit);
+        List<PageCandidates.Candidate> selected = candidates.inOrder();
+        List<byte[]> rows =
+                new PageRows(selection, scan.projection(), selected, size.bytesMax(), budget)
+                        .read(threads);
+        boolean hasMore = selected.size() == size.rowsMax() || rows.size() < selected.size();
+        return ResultPage.encode(
+                new ResultPage.Header(range.lastSequence(), scanned.get(), matches.get(), hasMore),
+                rows);
+    }
+
+    long scanned() {
+        return scanned.get();
+    }
+
+    private void visit(StreamChunk source) {
+        EventChunk chunk = source.chunk();
+        RowPosition bound = candidates.bound();
+        boolean collects =
+                size.rowsMax() > 0 && (bound == null || !precedes(bound.rank(), firstRank(chunk)));
+        boolean counts = matches.get() < countMax;
+        if (!collects && after != null) return;
+        if (!collects && range.contains(chunk) && (!counts || selection.keepsAll())) {
+            scanned.addAndGet(chunk.size());
+            if (counts) matches.addAndGet(chunk.size());
+            return;
+        }
+        ChunkReader reader = chunk.open();
+        BitSet rows = range.rows(chunk, reader);
+        if (after == null) scanned.addAndGet(rows.cardinality());
+        if (!collects && !counts) return;
+        if (after != null && direction != 0) {
+            for (int at = rows.nextSetBit(0); at >= 0; at = rows.nextSetBit(at + 1)) {
+                if (precedes(rank(reader, at), after.rank())) rows.clear(at);
+            }
+        }
+        selection.filter(source.stream(), reader, rows);
+        boolean readsRows = collects || selection.needsTransforms(List.of());
+        matches.addAndGet(readsRows ? collect(source, reader, rows) : rows.cardinality());
+    }
+
+    /** Offers the rows to the page, and returns the number that no command dropped. */
+    private int collect(StreamChunk source, ChunkReader reader, BitSet rows) {
+        var row = new Row();
+        var batch = new ArrayList<PageCandidates.Candidate>();
+        int visited = 0;
+        int kept = 0;
+        for (int at = rows.nextSetBit(0); at >= 0; at = rows.nextSetBit(at + 1)) {
+            budget.checkDeadline(visited++);
+            row.reset(source.stream(), reader, at);
+            if (transformsRows && !selection.transform(row)) continue;
+            kept++;
+            long rank = rank(reader, at);
+            RowPosition bound = candidates.bound();
+            if (size.rowsMax() == 0 || (bound != null && precedes(bound.rank(), rank))) continue;
+            var position = new RowPosition(order.keysOf(row), rank, reader.sequence(at));
+            if (after != null && order.compare(position, after) <= 0) continue;
+            if (bound != null && order.compare(position, bound) > 0) continue;
+            List<String> distinct = scan.distinctFields();
+            Object key = distinct.isEmpty() ? null : GroupValues.key(row, distinct);
+            batch.add(new PageCandidates.Candidate(position, key, source, at));
+            // Computed keys can be large, so the page accounts for them at once.
+            if (batch.size() == BATCH_ROWS || transformsRows) {
+                candidates.addAll(batch);
+                batch.clear();
+            }
+        }
+        if (!batch.isEmpty()) candidates.addAll(batch);
+        return kept;
+    }
+
+    /** Returns whether every row with the first rank comes before every row with the second. */
+    private boolean precedes(long rank, long other) {
+        return direction * Long.compare(rank, other) < 0;
+    }
+
+    private long rank(ChunkReader reader, int row) {
+        return order.byArrival() ? reader.sequence(row) : reader.timesNanos()[row];
+    }
+
+    private long firstRank(EventChunk chunk) {
+        if (order.byArrival()) return chunk.firstSequence();
+        return direction < 0 ? chunk.maxTimeNanos() : chunk.minTimeNanos();
+    }
+
+    private long lastRank(EventChunk chunk) {
+        if (order.byArrival()) return chunk.lastSequence();
+        return direction < 0 ? chunk.minTimeNanos() : chunk.maxTimeNanos();
+    }
+}

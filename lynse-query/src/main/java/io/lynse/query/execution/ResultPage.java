@@ -1,0 +1,66 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.plan.RowPosition;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A page of rows from one shard. Rows stay encoded until they are read. Not thread-safe.
+ *
+ * <p>The encoding is the header, the number of rows, and then the position and the fields of each.
+ */
+final class ResultPage {
+    /**
+     * @param lastSequence the highest sequence number that the scan covers
+     * @param scanned the events in the time range; only the first page has this number
+     * @param matches the matches, counted at least up to the request's {@code countMax}
+     * @param hasMore false only if no row follows this page
+     */
+    record Header(long lastSequence, long scanned, long matches, boolean hasMore) {}
+
+    /** A decoded row. */
+    record Entry(RowPosition position, Map<String, Object> fields) {}
+
+    private final ValueInput in;
+    private final Header header;
+    private int remainingRows;
+
+    ResultPage(ValueInput in) {
+        this.in = in;
+        header = new Header(in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
+        remainingRows = in.readCount();
+    }
+
+    static byte[] encodeRow(RowPosition position, Map<String, Object> fields, ValueOutput buffer) {
+        position.write(buffer);
+        return buffer.writeRow(fields).take();
+    }
+
+    static byte[] encode(Header header, List<byte[]> rows) {
+        ValueOutput out = ShardResponse.success();
+        out.writeLong(header.lastSequence).writeLong(header.scanned).writeLong(header.matches);
+        out.writeBoolean(header.hasMore).writeLong(rows.size());
+        rows.forEach(out::append);
+        return out.take();
+    }
+
+    Header header() {
+        return header;
+    }
+
+    int encodedBytes() {
+        return in.length();
+    }
+
+    boolean hasNext() {
+        return remainingRows > 0;
+    }
+
+    Entry next() {
+        remainingRows--;
+        return new Entry(RowPosition.read(in), in.readRow());
+    }
+}

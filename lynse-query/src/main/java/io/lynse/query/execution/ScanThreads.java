@@ -1,0 +1,147 @@
+package io.lynse.query.execution;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.query.budget.QueryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The platform threads that read events. A task returns to the end of the queue after a short time
+ * slice, so a long query delays a short one only briefly. Thread-safe.
+ */
+final class ScanThreads implements AutoCloseable {
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final int threads;
+    private final ThreadPoolExecutor pool;
+
+    /**
+     * @param callersMax how many callers can be in this class at one time
+     */
+    @SuppressWarnings("ThreadPriorityCheck") // only a hint; the pool size is the real limit
+    ScanThreads(int threads, int callersMax) {
+        this.threads = threads;
+        pool =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        1,
+                        TimeUnit.MINUTES,
+                        new LinkedBlockingQueue<>(threads * callersMax),
+                        Thread.ofPlatform()
+                                .name("log-query-", 0)
+                                .daemon()
+                                .priority(Thread.MIN_PRIORITY)
+                                .factory());
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Processes the items in parallel, and starts them in list order. Returns or throws only when
+     * no thread works on an item any more, so the caller can then close what the items refer to.
+     *
+     * @param newWorker is called on the calling thread, once for each parallel task
+     */
+    <T> void forEach(List<T> items, QueryBudget budget, Supplier<Consumer<T>> newWorker) {
+        var workers = new ArrayList<Consumer<T>>();
+        while (workers.size() < Math.min(threads, items.size())) workers.add(newWorker.get());
+        var job = new Job<>(items, budget, workers.size());
+        workers.forEach(job::submit);
+        job.await();
+    }
+
+    /** Runs one computation on a thread of the pool. */
+    <R> R call(QueryBudget budget, Supplier<R> computation) {
+        var result = new ArrayList<R>();
+        forEach(List.of(computation), budget, () -> each -> result.add(each.get()));
+        return result.getFirst();
+    }
+
+    /**
+     * Makes the running jobs fail after their time slice. Threads are not interrupted, because an
+     * interrupt closes file channels.
+     */
+    @Override
+    public void close() {
+        pool.shutdown();
+    }
+
+    private static LynseException unavailable(String reason) {
+        return new LynseException(new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
+    }
+
+    private final class Job<T> {
+        private final List<T> items;
+        private final QueryBudget budget;
+        private final CountDownLatch running;
+        private final AtomicInteger next = new AtomicInteger();
+        private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+        Job(List<T> items, QueryBudget budget, int workers) {
+            this.items = items;
+            this.budget = budget;
+            running = new CountDownLatch(workers);
+        }
+
+        void submit(Consumer<T> worker) {
+            try {
+                pool.execute(() -> runSlice(worker));
+            } catch (RejectedExecutionException closed) {
+                failure.compareAndSet(null, unavailable("the node is shutting down"));
+                running.countDown();
+            }
+        }
+
+        private void runSlice(Consumer<T> worker) {
+            long start = System.nanoTime();
+            try {
+                while (failure.get() == null) {
+                    if (System.nanoTime() - start > SLICE_NANOS) {
+                        if (!pool.getQueue().isEmpty() || pool.isShutdown()) {
+                            submit(worker);
+                            return;
+                        }
+                        start = System.nanoTime();
+                    }
+                    int index = next.getAndIncrement();
+                    if (index >= items.size()) break;
+                    budget.checkDeadline();
+                    worker.accept(items.get(index));
+                }
+            } catch (RuntimeException | Error thrown) {
+                failure.compareAndSet(null, thrown);
+            }
+            running.countDown();
+        }
+
+        void await() {
+            boolean interrupted = false;
+            while (running.getCount() > 0) {
+                try {
+                    running.await();
+                } catch (InterruptedException cancelled) {
+                    interrupted = true;
+                    failure.compareAndSet(null, unavailable("the query was cancelled"));
+                }
+            }
+            if (interrupted) Thread.currentThread().interrupt();
+            Throwable thrown = failure.get();
+            if (thrown instanceof Error error) throw error;
+            if (thrown != null) throw (RuntimeException) thrown;
+        }
+    }
+}

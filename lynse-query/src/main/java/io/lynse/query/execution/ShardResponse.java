@@ -1,0 +1,72 @@
+package io.lynse.query.execution;
+
+import io.lynse.query.api.QueryException;
+import io.lynse.query.codec.ValueInput;
+import io.lynse.query.codec.ValueOutput;
+import io.lynse.query.source.StreamSummary;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Encodes the responses of a shard. The first byte is 0 for success, and the content follows. For a
+ * QueryException, the first byte is 1, and the name of the code, the message and the suggestion
+ * follow.
+ */
+final class ShardResponse {
+    private ShardResponse() {}
+
+    static ValueOutput success() {
+        return new ValueOutput().writeBoolean(false);
+    }
+
+    static byte[] failure(QueryException failure) {
+        return new ValueOutput()
+                .writeBoolean(true)
+                .writeString(failure.code().name())
+                .writeString(String.valueOf(failure.getMessage()))
+                .writeValue(failure.suggestion())
+                .take();
+    }
+
+    /** Returns the content of a response that is not empty, or throws its QueryException. */
+    static ValueInput open(byte[] response) {
+        var in = new ValueInput(response);
+        if (!in.readBoolean()) return in;
+        throw new QueryException(
+                QueryException.Code.valueOf(in.readString()),
+                in.readString(),
+                (String) in.readNullableValue());
+    }
+
+    static byte[] streams(List<StreamSummary> streams) {
+        ValueOutput out = success().writeLong(streams.size());
+        for (StreamSummary stream : streams) {
+            out.writeString(stream.name()).writeLong(stream.events());
+            out.writeLong(stream.bufferedEvents()).writeLong(stream.rawBytes());
+            out.writeLong(stream.storedBytes()).writeLong(stream.blocks());
+            out.writeLong(stream.segments()).writeLong(stream.minTimeNanos());
+            out.writeLong(stream.maxTimeNanos()).writeLong(stream.oldestArrivalMillis());
+        }
+        return out.take();
+    }
+
+    static List<StreamSummary> readStreams(ValueInput in) {
+        var streams = new ArrayList<StreamSummary>();
+        for (int left = in.readCount(); left > 0; left--) {
+            streams.add(
+                    new StreamSummary(
+                            in.readString(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readInt(),
+                            in.readInt(),
+                            in.readLong(),
+                            in.readLong(),
+                            in.readLong()));
+        }
+        return streams;
+    }
+}

@@ -1,0 +1,63 @@
+package io.lynse.query.transform;
+
+import io.lynse.query.expression.Row;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.syntax.Stage;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The row-by-row commands at the start of a query. The leading searches and conditions run on whole
+ * chunks, and the commands after them run on single rows. Thread-safe.
+ */
+public final class EventSelection {
+    private final List<ChunkFilter> filters = new ArrayList<>();
+    private final List<RowTransform> transforms = new ArrayList<>();
+    private final boolean transformsDropRows;
+
+    public EventSelection(List<Stage.RowWise> stages) {
+        boolean drops = false;
+        for (Stage.RowWise stage : stages) {
+            if (transforms.isEmpty() && stage instanceof Stage.Filtering filter) {
+                filters.add(ChunkFilter.of(filter));
+            } else {
+                transforms.add(RowTransform.of(stage));
+                drops |= stage instanceof Stage.Filtering;
+            }
+        }
+        transformsDropRows = drops;
+    }
+
+    /** Returns whether no command can drop a row. */
+    public boolean keepsAll() {
+        return filters.isEmpty() && !transformsDropRows;
+    }
+
+    /** Clears the rows that the leading searches and conditions drop. */
+    public void filter(String stream, ChunkReader reader, BitSet rows) {
+        for (ChunkFilter filter : filters) {
+            if (!rows.isEmpty()) filter.retain(stream, reader, rows);
+        }
+    }
+
+    /** Applies the other commands to a row. Returns false if one of them drops the row. */
+    public boolean transform(Row row) {
+        for (int i = 0; i < transforms.size(); i++) {
+            if (!transforms.get(i).apply(row)) return false;
+        }
+        return true;
+    }
+
+    /** Returns false if a caller that reads only these fields can skip {@link #transform}. */
+    public boolean needsTransforms(Collection<String> fields) {
+        return transformsDropRows || fields.stream().anyMatch(this::mayChange);
+    }
+
+    /** Returns false only if the field always keeps the value of the stored event. */
+    public boolean mayChange(String field) {
+        return transforms.stream().anyMatch(transform -> transform.mayChange(field));
+    }
+}
