@@ -135,9 +135,8 @@ public final class ChunkFilter {
         if (column == null || !values.stream().allMatch(ChunkFilter::hasOneSpelling)) return test;
         List<String> folded = values.stream().map(CaseFolding::fold).toList();
         return (stream, reader, rows) -> {
-            if (folded.stream().anyMatch(value -> reader.mayHaveValue(column, value)))
-                test.retain(stream, reader, rows);
-            else rows.clear();
+            reader.retainPossiblyEqual(column, folded, rows);
+            if (!rows.isEmpty()) test.retain(stream, reader, rows);
         };
     }
 

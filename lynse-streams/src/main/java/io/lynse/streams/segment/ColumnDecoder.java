@@ -1,5 +1,7 @@
 package io.lynse.streams.segment;
 
+import io.lynse.streams.segment.codec.ShortDecimals;
+import java.util.List;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.FieldColumn;
@@ -23,6 +25,9 @@ import java.util.BitSet;
 final class ColumnDecoder implements FieldColumn {
     /** A column in fewer than one of this many rows is not expanded to a code per row. */
     private static final int SPARSE_RATIO = 16;
+
+    /** Each search passes over all values, so for more texts it is cheaper to decode the values. */
+    private static final int SEARCHED_TEXTS_MAX = 4;
 
     private static final int[] NONE = new int[0];
 
@@ -118,6 +123,7 @@ final class ColumnDecoder implements FieldColumn {
             return integers.get(code - 1);
         scratch.truncate(0);
         appendText(code, scratch);
+        if (type == FieldType.DOUBLE) return ShortDecimals.parse(scratch.array(), scratch.size());
         return type.decode(scratch.array(), 0, scratch.size());
     }
 
@@ -155,5 +161,24 @@ final class ColumnDecoder implements FieldColumn {
         boolean onlyWholeValues = text.length == info.bounds().lengthMax();
         boolean possible = onlyWholeValues ? mayHaveValue(text) : info.bounds().mayContain(text);
         return possible ? values().search(text) : new BitSet();
+    }
+
+    /** Returns at least the rows whose value equals one of the lower-case texts. */
+    BitSet rowsPossiblyEqual(List<byte[]> texts) {
+        var rows = new BitSet();
+        List<byte[]> present = texts.stream().filter(this::mayHaveValue).limit(SEARCHED_TEXTS_MAX + 1).toList();
+        if (present.isEmpty()) return rows;
+        if (info.bloomPages() == 0 || present.size() > SEARCHED_TEXTS_MAX
+                || present.stream().anyMatch(text -> text.length == 0)) {
+            rows.set(0, chunkRows);
+            return rows;
+        }
+        var matches = new BitSet();
+        for (byte[] text : present) matches.or(values().search(text));
+        for (int row = 0; row < chunkRows && !matches.isEmpty(); row++) {
+            int code = code(row);
+            if (code != ABSENT && matches.get(code - 1)) rows.set(row);
+        }
+        return rows;
     }
 }

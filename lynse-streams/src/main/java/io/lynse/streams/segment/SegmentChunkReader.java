@@ -85,8 +85,7 @@ final class SegmentChunkReader implements ChunkReader {
 
     @Override
     public boolean mayHaveValue(String field, String asciiText) {
-        byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
-        AsciiSearch.toLowerCase(text);
+        byte[] text = lowerCase(asciiText);
         return file.readForQuery(
                 () -> {
                     ColumnDecoder column = decoder().column(field);
@@ -99,5 +98,19 @@ final class SegmentChunkReader implements ChunkReader {
         if (rows.isEmpty()) return;
         byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
         rows.and(file.readForQuery(() -> RawLineSearch.matchingRows(decoder(), text, rows)));
+    }
+
+    @Override
+    public void retainPossiblyEqual(String field, List<String> asciiTexts, BitSet rows) {
+        List<byte[]> texts = asciiTexts.stream().map(SegmentChunkReader::lowerCase).toList();
+        ColumnDecoder column = file.readForQuery(this::decoder).column(field);
+        if (column == null) rows.clear();
+        else rows.and(file.readForQuery(() -> column.rowsPossiblyEqual(texts)));
+    }
+
+    private static byte[] lowerCase(String asciiText) {
+        byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
+        AsciiSearch.toLowerCase(text);
+        return text;
     }
 }

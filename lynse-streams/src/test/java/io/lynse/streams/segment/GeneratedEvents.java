@@ -88,10 +88,10 @@ final class GeneratedEvents {
             case 2 -> new Value(FieldType.LONG, Long.toString(random.nextInt(2000) - 1000));
             case 3 -> new Value(FieldType.LONG, Long.toString(random.nextLong() >> random.nextInt(64)));
             case 4 -> new Value(FieldType.LONG, Long.toString(random.nextLong() % 1_000_000_000_000_000_000L));
-            case 5 -> new Value(FieldType.DOUBLE, random.nextInt(300) + pick(List.of(".50", ".0", "E2")));
+            case 5 -> new Value(FieldType.DOUBLE, pick(List.of("", "-")) + random.nextInt(300) + pick(List.of(".50", ".0", "E2", "." + (random.nextLong() >>> (1 + random.nextInt(63))))));
             case 6 -> new Value(FieldType.BOOLEAN, Boolean.toString(random.nextBoolean()));
             case 7 -> string(HexFormat.of().toHexDigits(random.nextLong()).substring(random.nextInt(2)));
-            case 8 -> string("ID-" + new UUID(random.nextLong(), random.nextLong()));
+            case 8 -> string((irregular ? "ID-" : "id-") + new UUID(random.nextLong(), random.nextLong()));
             case 9 -> string(Instant.ofEpochSecond(0, time + random.nextInt(1000)).toString());
             case 10 -> string(pick(WORDS) + pick(WORDS) + pick(WORDS) + pick(WORDS));
             case 11 -> new Value(pick(List.of(FieldType.STRING, FieldType.LONG, FieldType.DOUBLE)), Integer.toString(random.nextInt(20)));

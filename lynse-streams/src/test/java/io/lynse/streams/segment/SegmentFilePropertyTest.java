@@ -113,6 +113,7 @@ class SegmentFilePropertyTest {
         assertSameRows(size, row -> List.copyOf(actual.fields(row).entrySet()), row -> List.copyOf(expected.fields(row).entrySet()));
         assertThat(actual.fieldSummaries()).containsExactlyInAnyOrderElementsOf(expected.fieldSummaries());
         for (FieldSummary field : expected.fieldSummaries()) assertSameColumn(size, chunk.open(), expected, field.name());
+        for (int i = 0; i < 5; i++) assertRetainsEqualRows(size, chunk.open(), expected, random.nextInt(size));
         assertThat(actual.column("unknown")).isNull();
         assertThat(actual.mayHaveValue("unknown", "a")).isFalse();
         assertMayHaveEveryValue(chunk.open(), batches);
@@ -169,5 +170,16 @@ class SegmentFilePropertyTest {
 
     private static boolean isAscii(String text) {
         return text.chars().allMatch(character -> character < 128);
+    }
+
+    private static void assertRetainsEqualRows(int size, ChunkReader actual, ChunkReader expected, int row) {
+        expected.fields(row).forEach((field, value) -> {
+            if (value instanceof Double || !isAscii(value.toString())) return;
+            var rows = new BitSet();
+            rows.set(0, size);
+            actual.retainPossiblyEqual(field, List.of("absent", value.toString()), rows);
+            FieldColumn column = Objects.requireNonNull(expected.column(field));
+            assertThat(IntStream.range(0, size).filter(other -> column.code(other) == column.code(row) && !rows.get(other))).isEmpty();
+        });
     }
 }

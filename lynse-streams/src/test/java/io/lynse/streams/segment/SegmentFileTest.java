@@ -1,5 +1,8 @@
 package io.lynse.streams.segment;
 
+import java.util.BitSet;
+import java.util.Objects;
+import io.lynse.query.source.BatchChunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,6 +174,10 @@ class SegmentFileTest {
             ChunkReader reader = segment.chunks().getFirst().open();
             assertThat(IntStream.range(3000, 5000).filter(i -> reader.mayHaveValue("id", id(i))).count()).isLessThan(30);
             assertThat(reader.mayHaveValue("path", "/items/21")).isFalse();
+            var rows = new BitSet();
+            rows.set(0, 2000);
+            reader.retainPossiblyEqual("id", List.of(id(8), id(3000)), rows);
+            assertThat(rows.stream()).containsExactly(7);
         }
     }
 
@@ -234,5 +241,26 @@ class SegmentFileTest {
                 EventHash.of(1, new LogEvent().reset("a").set("x", FieldType.STRING, "1")),
                 EventHash.of(1, new LogEvent().reset("a").set("x", FieldType.LONG, "2"))))
                 .doesNotHaveDuplicates();
+    }
+
+    /** The file has every value encoding and a Bloom filter. */
+    @Test
+    void aStoredFileOfVersion1StaysReadable() throws IOException {
+        Path path = directory.resolve("stored");
+        try (var stored = Objects.requireNonNull(getClass().getResourceAsStream("version-1.segment"))) {
+            Files.copy(stored, path);
+        }
+        Numbered batch = batch(1, 200);
+        ChunkReader expected = new BatchChunk(List.of(batch)).open();
+        try (var segment = SegmentFile.open(path)) {
+            assertThat(segment.description().eventHash()).isEqualTo(EventHash.sum(1, batch.batch()));
+            ChunkReader reader = segment.chunks().getFirst().open();
+            assertThat(reader.timesNanos()).isEqualTo(expected.timesNanos());
+            for (int row = 0; row < 200; row++) {
+                assertThat(reader.raw(row)).isEqualTo(expected.raw(row));
+                assertThat(reader.fields(row)).isEqualTo(expected.fields(row));
+                assertThat(reader.mayHaveValue("id", id(row + 1L))).isTrue();
+            }
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.lynse.streams.segment.codec;
 
+import io.lynse.query.source.AsciiSearch;
+import java.util.BitSet;
+import java.util.stream.IntStream;
 /**
  * Values that differ mostly in their lower-case hexadecimal digits, such as trace ids and UUIDs.
  *
@@ -9,6 +12,9 @@ package io.lynse.streams.segment.codec;
 final class HexValues implements ValueList {
     static final int ENCODING = 3;
 
+    /** This many digits fill a whole byte at both alignments. */
+    private static final int SEARCHED_DIGITS_MIN = 3;
+
     private final ValueShapes shapes;
     private final byte[] digits;
     private final int[] offsets;
@@ -16,9 +22,10 @@ final class HexValues implements ValueList {
     HexValues(ByteCursor in, int size) {
         shapes = new ValueShapes(in, size);
         digits = in.array();
-        offsets = new int[size];
+        offsets = new int[size + 1];
         for (int i = 0; i < size; i++)
             offsets[i] = in.skip((shapes.digitPositions(shapes.shapeOf(i)).length + 1) / 2);
+        offsets[size] = in.position();
     }
 
     static boolean tryWrite(BytesDictionary values, int[] ids, ByteSink out) {
@@ -55,7 +62,7 @@ final class HexValues implements ValueList {
 
     @Override
     public int size() {
-        return offsets.length;
+        return offsets.length - 1;
     }
 
     @Override
@@ -70,5 +77,39 @@ final class HexValues implements ValueList {
             int value = (digits[offset + (digit >> 1)] >> ((digit & 1) << 2)) & 0xF;
             bytes[start + positions[digit]] = (byte) ValueShapes.DIGITS.charAt(value);
         }
+    }
+
+    /**
+     * Searches the packed digits for the digits of the text, at both alignments, and restores only
+     * the values that have them.
+     */
+    @Override
+    public BitSet search(byte[] text) {
+        int[] wanted = IntStream.range(0, text.length).map(i -> ValueShapes.DIGITS.indexOf(text[i]))
+                .filter(digit -> digit >= 0).toArray();
+        if (wanted.length < SEARCHED_DIGITS_MIN || hasUpperCaseDigit()) return ValueList.super.search(text);
+        BitSet matches = TextValues.search(digits, offsets, wholeBytes(wanted, 0));
+        matches.or(TextValues.search(digits, offsets, wholeBytes(wanted, 1)));
+        var value = new ByteSink();
+        for (int index = matches.nextSetBit(0); index >= 0; index = matches.nextSetBit(index + 1)) {
+            value.truncate(0);
+            appendTo(index, value);
+            if (AsciiSearch.indexOf(value.array(), 0, value.size(), text) < 0) matches.clear(index);
+        }
+        return matches;
+    }
+
+    /** The letters A to F stay in the shape, but they match the digits a to f of a text. */
+    private boolean hasUpperCaseDigit() {
+        return IntStream.rangeClosed('a', 'f').anyMatch(letter -> !shapes.searchShapes(new byte[] {(byte) letter}).isEmpty());
+    }
+
+    /** Packs the digits from {@code first}. The search ignores case, which only adds candidates. */
+    private static byte[] wholeBytes(int[] wanted, int first) {
+        var packed = new byte[(wanted.length - first) / 2];
+        for (int i = 0; i < packed.length; i++)
+            packed[i] = (byte) (wanted[first + 2 * i] | (wanted[first + 2 * i + 1] << 4));
+        AsciiSearch.toLowerCase(packed);
+        return packed;
     }
 }

@@ -36,12 +36,17 @@ final class TextValues implements ValueList {
         out.write(bytes, offsets[index], offsets[index + 1] - offsets[index]);
     }
 
-    /** Searches all values in one pass, and ignores the matches that cross the end of a value. */
     @Override
     public BitSet search(byte[] text) {
+        return search(bytes, offsets, text);
+    }
+
+    /** Searches adjacent values in one pass, and ignores matches that cross the end of a value. */
+    static BitSet search(byte[] bytes, int[] offsets, byte[] text) {
         var matches = new BitSet();
-        for (int index = 0; index < size(); index++) {
-            int match = AsciiSearch.indexOf(bytes, offsets[index], offsets[size()], text);
+        int size = offsets.length - 1;
+        for (int index = 0; index < size; index++) {
+            int match = AsciiSearch.indexOf(bytes, offsets[index], offsets[size], text);
             if (match < 0) break;
             while (offsets[index + 1] <= match) index++;
             if (match + text.length <= offsets[index + 1]) matches.set(index);
