@@ -36,8 +36,8 @@ public interface ChunkReader {
     boolean mayHaveValue(String field, String asciiText);
 
     /**
-     * Clears rows whose value of the field equals none of the texts, as {@link #mayHaveValue} defines
-     * equality. Other rows may remain, so the caller must still test each remaining row.
+     * Clears rows whose value of the field equals none of the texts, as {@link #mayHaveValue}
+     * defines equality. Other rows may remain, so the caller must still test each remaining row.
      */
     default void retainPossiblyEqual(String field, List<String> asciiTexts, BitSet rows) {
         if (asciiTexts.stream().noneMatch(text -> mayHaveValue(field, text))) rows.clear();

@@ -11,7 +11,9 @@ class AsciiSearchPropertyTest {
     private static final long SEED = Long.getLong("lynse.seed", 1);
 
     /** Pairs that differ only in the case bit, of which only the letters are equal. */
-    private static final byte[] ALPHABET = {'a', 'A', 'z', 'Z', '@', '`', '[', '{', 0, ' ', (byte) 0xC1, (byte) 0xE1};
+    private static final byte[] ALPHABET = {
+        'a', 'A', 'z', 'Z', '@', '`', '[', '{', 0, ' ', (byte) 0xC1, (byte) 0xE1
+    };
 
     @Test
     void findsTheSameOffsetAsStringSearch() {
@@ -21,7 +23,9 @@ class AsciiSearchPropertyTest {
             String text = lowerCase(randomBytes(random, 1 + random.nextInt(3)));
             int to = random.nextInt(bytes.length + 1);
             int from = random.nextInt(to + 1);
-            assertThat(AsciiSearch.indexOf(bytes, from, to, text.getBytes(StandardCharsets.ISO_8859_1)))
+            assertThat(
+                            AsciiSearch.indexOf(
+                                    bytes, from, to, text.getBytes(StandardCharsets.ISO_8859_1)))
                     .as("lynse.seed=%d", SEED)
                     .isEqualTo(lowerCase(bytes).substring(0, to).indexOf(text, from));
         }
@@ -44,7 +48,8 @@ class AsciiSearchPropertyTest {
 
     private static String lowerCase(byte[] bytes) {
         var text = new StringBuilder();
-        for (byte each : bytes) text.append((char) (each >= 'A' && each <= 'Z' ? each + 32 : each & 0xFF));
+        for (byte each : bytes)
+            text.append((char) (each >= 'A' && each <= 'Z' ? each + 32 : each & 0xFF));
         return text.toString();
     }
 }

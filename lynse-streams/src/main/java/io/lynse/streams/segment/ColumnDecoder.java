@@ -1,7 +1,5 @@
 package io.lynse.streams.segment;
 
-import io.lynse.streams.segment.codec.ShortDecimals;
-import java.util.List;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.source.AsciiSearch;
 import io.lynse.query.source.FieldColumn;
@@ -11,12 +9,14 @@ import io.lynse.streams.segment.codec.ByteCursor;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.IntegerValues;
 import io.lynse.streams.segment.codec.PackedLongs;
+import io.lynse.streams.segment.codec.ShortDecimals;
 import io.lynse.streams.segment.codec.ValueList;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Reads one column of a chunk. The values and the rows are each read on first use. The code of a
@@ -166,9 +166,11 @@ final class ColumnDecoder implements FieldColumn {
     /** Returns at least the rows whose value equals one of the lower-case texts. */
     BitSet rowsPossiblyEqual(List<byte[]> texts) {
         var rows = new BitSet();
-        List<byte[]> present = texts.stream().filter(this::mayHaveValue).limit(SEARCHED_TEXTS_MAX + 1).toList();
+        List<byte[]> present =
+                texts.stream().filter(this::mayHaveValue).limit(SEARCHED_TEXTS_MAX + 1).toList();
         if (present.isEmpty()) return rows;
-        if (info.bloomPages() == 0 || present.size() > SEARCHED_TEXTS_MAX
+        if (info.bloomPages() == 0
+                || present.size() > SEARCHED_TEXTS_MAX
                 || present.stream().anyMatch(text -> text.length == 0)) {
             rows.set(0, chunkRows);
             return rows;

@@ -21,7 +21,8 @@ import java.util.UUID;
 final class GeneratedEvents {
     private static final int KINDS = 13;
     private static final List<String> SEPARATORS = List.of("", " ", "\",\"", "=", "a", "0", " É ");
-    private static final List<String> WORDS = List.of("", "a", "A", "ab", "Error", "0", "-0", "007", "日本", "\0", "a b");
+    private static final List<String> WORDS =
+            List.of("", "a", "A", "ab", "Error", "0", "-0", "007", "日本", "\0", "a b");
 
     private record Value(FieldType type, String text) {}
 
@@ -39,10 +40,16 @@ final class GeneratedEvents {
         this.random = random;
         irregular = random.nextBoolean();
         for (int i = random.nextInt(9); i >= 0; i--)
-            columns.add(new Column("fé" + i, random.nextInt(KINDS), pick(List.of(1.0, 1.0, 0.7, 0.03)), pick(SEPARATORS)));
+            columns.add(
+                    new Column(
+                            "fé" + i,
+                            random.nextInt(KINDS),
+                            pick(List.of(1.0, 1.0, 0.7, 0.03)),
+                            pick(SEPARATORS)));
     }
 
-    static SegmentDescription write(Path path, Compression compression, List<Numbered> batches) throws IOException {
+    static SegmentDescription write(Path path, Compression compression, List<Numbered> batches)
+            throws IOException {
         try (var writer = SegmentFileWriter.create(path, compression)) {
             for (Numbered each : batches) writer.add(each.firstSequence(), each.batch());
             return writer.finish();
@@ -72,11 +79,15 @@ final class GeneratedEvents {
         byte[] raw = utf8(line.toString());
         var event = new LogEvent().reset(raw, 0, raw.length).setTime(time);
         if (irregular) {
-            if (random.nextInt(8) == 0) slices.add(new Slice("whole", FieldType.STRING, 0, raw.length));
-            if (random.nextInt(8) == 0) event.setTime(pick(List.of(Long.MIN_VALUE, Long.MAX_VALUE, -1L, random.nextLong())));
+            if (random.nextInt(8) == 0)
+                slices.add(new Slice("whole", FieldType.STRING, 0, raw.length));
+            if (random.nextInt(8) == 0)
+                event.setTime(
+                        pick(List.of(Long.MIN_VALUE, Long.MAX_VALUE, -1L, random.nextLong())));
             Collections.shuffle(slices, random);
         }
-        for (Slice slice : slices) event.set(slice.name, slice.type, raw, slice.offset, slice.length);
+        for (Slice slice : slices)
+            event.set(slice.name, slice.type, raw, slice.offset, slice.length);
         if (random.nextBoolean()) event.set("host", FieldType.STRING, "Host-" + random.nextInt(3));
         return event;
     }
@@ -86,15 +97,44 @@ final class GeneratedEvents {
             case 0 -> string("Constant");
             case 1 -> string(pick(WORDS));
             case 2 -> new Value(FieldType.LONG, Long.toString(random.nextInt(2000) - 1000));
-            case 3 -> new Value(FieldType.LONG, Long.toString(random.nextLong() >> random.nextInt(64)));
-            case 4 -> new Value(FieldType.LONG, Long.toString(random.nextLong() % 1_000_000_000_000_000_000L));
-            case 5 -> new Value(FieldType.DOUBLE, pick(List.of("", "-")) + random.nextInt(300) + pick(List.of(".50", ".0", "E2", "." + (random.nextLong() >>> (1 + random.nextInt(63))))));
+            case 3 ->
+                    new Value(
+                            FieldType.LONG, Long.toString(random.nextLong() >> random.nextInt(64)));
+            case 4 ->
+                    new Value(
+                            FieldType.LONG,
+                            Long.toString(random.nextLong() % 1_000_000_000_000_000_000L));
+            case 5 ->
+                    new Value(
+                            FieldType.DOUBLE,
+                            pick(List.of("", "-"))
+                                    + random.nextInt(300)
+                                    + pick(
+                                            List.of(
+                                                    ".50",
+                                                    ".0",
+                                                    "E2",
+                                                    "."
+                                                            + (random.nextLong()
+                                                                    >>> (1
+                                                                            + random.nextInt(
+                                                                                    63))))));
             case 6 -> new Value(FieldType.BOOLEAN, Boolean.toString(random.nextBoolean()));
-            case 7 -> string(HexFormat.of().toHexDigits(random.nextLong()).substring(random.nextInt(2)));
-            case 8 -> string((irregular ? "ID-" : "id-") + new UUID(random.nextLong(), random.nextLong()));
+            case 7 ->
+                    string(
+                            HexFormat.of()
+                                    .toHexDigits(random.nextLong())
+                                    .substring(random.nextInt(2)));
+            case 8 ->
+                    string(
+                            (irregular ? "ID-" : "id-")
+                                    + new UUID(random.nextLong(), random.nextLong()));
             case 9 -> string(Instant.ofEpochSecond(0, time + random.nextInt(1000)).toString());
             case 10 -> string(pick(WORDS) + pick(WORDS) + pick(WORDS) + pick(WORDS));
-            case 11 -> new Value(pick(List.of(FieldType.STRING, FieldType.LONG, FieldType.DOUBLE)), Integer.toString(random.nextInt(20)));
+            case 11 ->
+                    new Value(
+                            pick(List.of(FieldType.STRING, FieldType.LONG, FieldType.DOUBLE)),
+                            Integer.toString(random.nextInt(20)));
             default -> value(random.nextInt(KINDS - 1));
         };
     }

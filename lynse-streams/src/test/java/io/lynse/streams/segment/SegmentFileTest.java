@@ -1,8 +1,5 @@
 package io.lynse.streams.segment;
 
-import java.util.BitSet;
-import java.util.Objects;
-import io.lynse.query.source.BatchChunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,7 @@ import io.lynse.query.event.EventBatch;
 import io.lynse.query.event.EventBatchWriter;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.BatchChunk.Numbered;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
@@ -32,8 +30,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 class SegmentFileTest {
@@ -67,7 +67,8 @@ class SegmentFileTest {
     private static LogEvent event(long sequence) {
         byte[] raw = ("id=" + id(sequence)).getBytes(StandardCharsets.UTF_8);
         var event = new LogEvent().reset(raw, 0, raw.length).setTime(sequence * 1000);
-        event.set("id", FieldType.STRING, raw, 3, 16).set("path", FieldType.STRING, "/items/" + sequence % 20);
+        event.set("id", FieldType.STRING, raw, 3, 16)
+                .set("path", FieldType.STRING, "/items/" + sequence % 20);
         return sequence % 2 == 0 ? event : event.set("status", FieldType.LONG, "20" + sequence % 3);
     }
 
@@ -79,7 +80,10 @@ class SegmentFileTest {
 
     private SegmentFile write(String name, Numbered... batches) throws IOException {
         Path path = directory.resolve(name);
-        return SegmentFile.open(path, GeneratedEvents.write(path, Compression.LZ4, List.of(batches)), reported::add);
+        return SegmentFile.open(
+                path,
+                GeneratedEvents.write(path, Compression.LZ4, List.of(batches)),
+                reported::add);
     }
 
     private static void readEverything(SegmentFile segment) {
@@ -91,8 +95,12 @@ class SegmentFileTest {
     }
 
     private static void assertUnavailable(ThrowingCallable read) {
-        assertThatThrownBy(read).isInstanceOfSatisfying(LynseException.class,
-                failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
+        assertThatThrownBy(read)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
     }
 
     @Test
@@ -110,16 +118,20 @@ class SegmentFileTest {
 
     private void assertDetected(byte[] bytes, SegmentDescription description) {
         reported.clear();
-        try (var segment = SegmentFile.open(new MemoryInput(ByteBuffer.wrap(bytes)), description, reported::add)) {
+        try (var segment =
+                SegmentFile.open(
+                        new MemoryInput(ByteBuffer.wrap(bytes)), description, reported::add)) {
             assertUnavailable(() -> readEverything(segment));
-            assertThatThrownBy(() -> segment.verify(_ -> {})).isInstanceOf(CorruptSegmentException.class);
+            assertThatThrownBy(() -> segment.verify(_ -> {}))
+                    .isInstanceOf(CorruptSegmentException.class);
             assertThat(reported).hasSize(2);
         }
     }
 
     @Test
     void aMissingOrExchangedFileIsCorrupt() throws IOException {
-        try (var missing = write("a", batch(1, 5)); var exchanged = write("b", batch(6, 5))) {
+        try (var missing = write("a", batch(1, 5));
+                var exchanged = write("b", batch(6, 5))) {
             Files.delete(directory.resolve("b"));
             Files.move(directory.resolve("a"), directory.resolve("b"));
             assertUnavailable(missing::chunks);
@@ -133,23 +145,33 @@ class SegmentFileTest {
         write("a", batch(1, 5)).close();
         Path path = directory.resolve("a");
         byte[] bytes = Files.readAllBytes(path);
-        ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(8, 2).putInt(12, FrameWriter.checksum(bytes, 0, 12));
+        ByteBuffer.wrap(bytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(8, 2)
+                .putInt(12, FrameWriter.checksum(bytes, 0, 12));
         Files.write(path, bytes);
-        assertThatThrownBy(() -> SegmentFile.open(path)).isInstanceOf(IOException.class).hasMessageContaining("version 2");
+        assertThatThrownBy(() -> SegmentFile.open(path))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("version 2");
     }
 
     @Test
     void aMergeCopiesFullChunksAndCombinesSmallOnes() throws IOException {
         Path path = directory.resolve("merged");
-        try (var first = write("a", batch(1, 8200)); var second = write("b", batch(9000, 30));
+        try (var first = write("a", batch(1, 8200));
+                var second = write("b", batch(9000, 30));
                 var writer = SegmentFileWriter.create(path, Compression.ZSTD)) {
             writer.addAll(first);
             writer.addAll(second);
             try (var merged = SegmentFile.open(path, writer.finish(), reported::add)) {
                 assertThat(merged.chunks()).extracting(EventChunk::size).containsExactly(8192, 38);
-                assertThat(merged.index().getFirst().entry()).isEqualTo(first.index().getFirst().entry());
-                assertThat(merged.description().eventHash()).isEqualTo(first.description().eventHash() + second.description().eventHash());
-                assertThat(merged.chunks().getFirst().open().raw(8191)).isEqualTo(event(8192).raw());
+                assertThat(merged.index().getFirst().entry())
+                        .isEqualTo(first.index().getFirst().entry());
+                assertThat(merged.description().eventHash())
+                        .isEqualTo(
+                                first.description().eventHash() + second.description().eventHash());
+                assertThat(merged.chunks().getFirst().open().raw(8191))
+                        .isEqualTo(event(8192).raw());
                 assertThat(merged.chunks().getLast().open().sequence(8)).isEqualTo(9000);
             }
         }
@@ -158,11 +180,13 @@ class SegmentFileTest {
     @Test
     void aMergeOfACorruptChunkFailsAndLeavesNoFile() throws IOException {
         Path path = directory.resolve("merged");
-        try (var source = write("a", batch(1, 4096)); var writer = SegmentFileWriter.create(path, Compression.LZ4)) {
+        try (var source = write("a", batch(1, 4096));
+                var writer = SegmentFileWriter.create(path, Compression.LZ4)) {
             byte[] bytes = Files.readAllBytes(directory.resolve("a"));
             bytes[bytes.length / 2] ^= 1;
             Files.write(directory.resolve("a"), bytes);
-            assertThatThrownBy(() -> writer.addAll(source)).isInstanceOf(CorruptSegmentException.class);
+            assertThatThrownBy(() -> writer.addAll(source))
+                    .isInstanceOf(CorruptSegmentException.class);
         }
         assertThat(reported).hasSize(1);
         assertThat(path).doesNotExist();
@@ -172,7 +196,11 @@ class SegmentFileTest {
     void absentValuesAreExcludedWithoutReadingTheColumn() throws IOException {
         try (var segment = write("a", batch(1, 2000))) {
             ChunkReader reader = segment.chunks().getFirst().open();
-            assertThat(IntStream.range(3000, 5000).filter(i -> reader.mayHaveValue("id", id(i))).count()).isLessThan(30);
+            assertThat(
+                            IntStream.range(3000, 5000)
+                                    .filter(i -> reader.mayHaveValue("id", id(i)))
+                                    .count())
+                    .isLessThan(30);
             assertThat(reader.mayHaveValue("path", "/items/21")).isFalse();
             var rows = new BitSet();
             rows.set(0, 2000);
@@ -202,7 +230,9 @@ class SegmentFileTest {
         SegmentFile first = segments.getFirst();
         try {
             while (segments.size() <= LocalSegmentInput.OPEN_CHANNELS_MAX)
-                segments.add(SegmentFile.open(directory.resolve("a"), first.description(), reported::add));
+                segments.add(
+                        SegmentFile.open(
+                                directory.resolve("a"), first.description(), reported::add));
             for (SegmentFile segment : segments) assertThat(segment.chunks()).hasSize(1);
             assertThat(first.chunks().getFirst().open().raw(0)).isEqualTo(event(1).raw());
         } finally {
@@ -224,22 +254,32 @@ class SegmentFileTest {
         try (var segment = write("a", batch(3, 5))) {
             var bytes = new ByteArrayOutputStream();
             segment.description().writeTo(new DataOutputStream(bytes));
-            assertThat(SegmentDescription.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
+            assertThat(
+                            SegmentDescription.readFrom(
+                                    new DataInputStream(
+                                            new ByteArrayInputStream(bytes.toByteArray()))))
                     .isEqualTo(segment.description());
         }
     }
 
     @Test
     void theEventHashCoversEveryPartOfAnEvent() {
-        assertThat(List.of(
-                EventHash.of(1, new LogEvent().reset("a")),
-                EventHash.of(2, new LogEvent().reset("a")),
-                EventHash.of(1, new LogEvent().reset("b")),
-                EventHash.of(1, new LogEvent().reset("a").setTime(1)),
-                EventHash.of(1, new LogEvent().reset("a").set("x", FieldType.LONG, "1")),
-                EventHash.of(1, new LogEvent().reset("a").set("y", FieldType.LONG, "1")),
-                EventHash.of(1, new LogEvent().reset("a").set("x", FieldType.STRING, "1")),
-                EventHash.of(1, new LogEvent().reset("a").set("x", FieldType.LONG, "2"))))
+        assertThat(
+                        List.of(
+                                EventHash.of(1, new LogEvent().reset("a")),
+                                EventHash.of(2, new LogEvent().reset("a")),
+                                EventHash.of(1, new LogEvent().reset("b")),
+                                EventHash.of(1, new LogEvent().reset("a").setTime(1)),
+                                EventHash.of(
+                                        1, new LogEvent().reset("a").set("x", FieldType.LONG, "1")),
+                                EventHash.of(
+                                        1, new LogEvent().reset("a").set("y", FieldType.LONG, "1")),
+                                EventHash.of(
+                                        1,
+                                        new LogEvent().reset("a").set("x", FieldType.STRING, "1")),
+                                EventHash.of(
+                                        1,
+                                        new LogEvent().reset("a").set("x", FieldType.LONG, "2"))))
                 .doesNotHaveDuplicates();
     }
 
@@ -247,13 +287,15 @@ class SegmentFileTest {
     @Test
     void aStoredFileOfVersion1StaysReadable() throws IOException {
         Path path = directory.resolve("stored");
-        try (var stored = Objects.requireNonNull(getClass().getResourceAsStream("version-1.segment"))) {
+        try (var stored =
+                Objects.requireNonNull(getClass().getResourceAsStream("version-1.segment"))) {
             Files.copy(stored, path);
         }
         Numbered batch = batch(1, 200);
         ChunkReader expected = new BatchChunk(List.of(batch)).open();
         try (var segment = SegmentFile.open(path)) {
-            assertThat(segment.description().eventHash()).isEqualTo(EventHash.sum(1, batch.batch()));
+            assertThat(segment.description().eventHash())
+                    .isEqualTo(EventHash.sum(1, batch.batch()));
             ChunkReader reader = segment.chunks().getFirst().open();
             assertThat(reader.timesNanos()).isEqualTo(expected.timesNanos());
             for (int row = 0; row < 200; row++) {

@@ -1,8 +1,10 @@
 package io.lynse.streams.segment.codec;
 
 import io.lynse.query.source.AsciiSearch;
+
 import java.util.BitSet;
 import java.util.stream.IntStream;
+
 /**
  * Values that differ mostly in their lower-case hexadecimal digits, such as trace ids and UUIDs.
  *
@@ -85,9 +87,13 @@ final class HexValues implements ValueList {
      */
     @Override
     public BitSet search(byte[] text) {
-        int[] wanted = IntStream.range(0, text.length).map(i -> ValueShapes.DIGITS.indexOf(text[i]))
-                .filter(digit -> digit >= 0).toArray();
-        if (wanted.length < SEARCHED_DIGITS_MIN || hasUpperCaseDigit()) return ValueList.super.search(text);
+        int[] wanted =
+                IntStream.range(0, text.length)
+                        .map(i -> ValueShapes.DIGITS.indexOf(text[i]))
+                        .filter(digit -> digit >= 0)
+                        .toArray();
+        if (wanted.length < SEARCHED_DIGITS_MIN || hasUpperCaseDigit())
+            return ValueList.super.search(text);
         BitSet matches = TextValues.search(digits, offsets, wholeBytes(wanted, 0));
         matches.or(TextValues.search(digits, offsets, wholeBytes(wanted, 1)));
         var value = new ByteSink();
@@ -101,7 +107,8 @@ final class HexValues implements ValueList {
 
     /** The letters A to F stay in the shape, but they match the digits a to f of a text. */
     private boolean hasUpperCaseDigit() {
-        return IntStream.rangeClosed('a', 'f').anyMatch(letter -> !shapes.searchShapes(new byte[] {(byte) letter}).isEmpty());
+        return IntStream.rangeClosed('a', 'f')
+                .anyMatch(letter -> !shapes.searchShapes(new byte[] {(byte) letter}).isEmpty());
     }
 
     /** Packs the digits from {@code first}. The search ignores case, which only adds candidates. */
