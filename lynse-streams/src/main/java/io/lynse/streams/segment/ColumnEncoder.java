@@ -118,8 +118,13 @@ final class ColumnEncoder {
         var hashes = new long[dictionary.size()];
         byte[] lower = Arrays.copyOf(dictionary.array(), dictionary.end(hashes.length - 1));
         AsciiSearch.toLowerCase(lower);
+        boolean unchanged =
+                Arrays.equals(lower, 0, lower.length, dictionary.array(), 0, lower.length);
         for (int id = 0; id < hashes.length; id++)
-            hashes[id] = EventHash.ofText(lower, dictionary.start(id), dictionary.length(id));
+            hashes[id] =
+                    unchanged
+                            ? dictionary.hash(id)
+                            : EventHash.ofText(lower, dictionary.start(id), dictionary.length(id));
         byte[] pages = BloomPages.build(hashes);
         for (int page = 0; page < pages.length; page += BloomPages.PAGE_BYTES) {
             int start = out.size();

@@ -124,12 +124,10 @@ final class RawLineSearch {
                             text)
                     >= 0) return RowTest.ALWAYS;
         }
-        int[] columns = NO_COLUMNS;
-        for (int column : holes) {
-            if (matchingValues(column).isEmpty()) continue;
-            columns = Arrays.copyOf(columns, columns.length + 1);
-            columns[columns.length - 1] = column;
-        }
+        var columns = new int[holes.length];
+        int columnCount = 0;
+        for (int column : holes)
+            if (!matchingValues(column).isEmpty()) columns[columnCount++] = column;
         int firstPiece = -1;
         int lastPiece = -1;
         int oldestStart = 0;
@@ -154,7 +152,7 @@ final class RawLineSearch {
                                             : startInHole(holes[index])))
                             & ~matchBit;
         }
-        return new RowTest(false, columns, firstPiece, lastPiece);
+        return new RowTest(false, Arrays.copyOf(columns, columnCount), firstPiece, lastPiece);
     }
 
     /** Advances partial matches to the end of a literal. Sets the match bit if one completes. */

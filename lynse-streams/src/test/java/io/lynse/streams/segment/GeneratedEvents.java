@@ -59,7 +59,7 @@ final class GeneratedEvents {
     Numbered nextBatch(int events) {
         var batch = new EventBatchWriter();
         for (int i = 0; i < events; i++) batch.add(nextEvent());
-        long first = sequence + random.nextInt(2) * random.nextInt(1000);
+        long first = sequence + (random.nextBoolean() ? 0 : random.nextInt(1000));
         sequence = first + events;
         return new Numbered(first, EventBatch.parse(batch.toBytes()));
     }

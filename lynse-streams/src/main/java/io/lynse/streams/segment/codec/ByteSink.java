@@ -29,8 +29,8 @@ public final class ByteSink {
     }
 
     public void writeByte(int value) {
-        int at = extend(1);
-        bytes[at] = (byte) value;
+        if (size == bytes.length) bytes = Arrays.copyOf(bytes, 2 * size);
+        bytes[size++] = (byte) value;
     }
 
     public void writeInt(int value) {

@@ -77,6 +77,10 @@ public final class BytesDictionary {
         return end(id) - start(id);
     }
 
+    public long hash(int id) {
+        return hashes[id];
+    }
+
     public int tag(int id) {
         return tags[id];
     }
