@@ -3,6 +3,10 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.shipper.ClusterIdentity;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CoordinatorImage;
+import java.util.HashMap;
 
 import java.util.Map;
 
@@ -15,10 +19,12 @@ import java.util.Map;
  */
 final class CoordinatorInfo implements ServiceInfo {
 
+    private final String coordinatorId;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
 
-    CoordinatorInfo(MetadataAuthority authority, ClusterHealth health) {
+    CoordinatorInfo(String coordinatorId, MetadataAuthority authority, ClusterHealth health) {
+        this.coordinatorId = coordinatorId;
         this.authority = authority;
         this.health = health;
     }
@@ -31,6 +37,18 @@ final class CoordinatorInfo implements ServiceInfo {
     @Override
     public Map<String, Object> health() {
         return envelope(Map.of("status", "healthy"));
+    }
+
+    @Override
+    public ClusterIdentity identity() {
+        ClusterImage image = authority.image();
+        var addresses = new HashMap<String, String>();
+        for (CoordinatorImage coordinator : image.coordinators().values()) {
+            addresses.put(
+                    coordinator.process().coordinator(),
+                    coordinator.uri().replaceAll("^[a-z]+://|/$", ""));
+        }
+        return new ClusterIdentity(coordinatorId, image.clusterId(), addresses);
     }
 
     @Override

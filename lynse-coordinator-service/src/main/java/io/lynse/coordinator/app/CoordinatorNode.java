@@ -232,8 +232,8 @@ public class CoordinatorNode {
     }
 
     @Bean
-    ServiceInfo serviceInfo(MetadataAuthority authority, ClusterHealth health) {
-        return new CoordinatorInfo(authority, health);
+    ServiceInfo serviceInfo(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health) {
+        return new CoordinatorInfo(settings.coordinatorId(), authority, health);
     }
 
     @Bean(initMethod = "start")

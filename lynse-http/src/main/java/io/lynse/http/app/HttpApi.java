@@ -1,5 +1,10 @@
 package io.lynse.http.app;
 
+import io.lynse.http.shipper.ClusterIdentity;
+import org.springframework.beans.factory.ObjectProvider;
+import io.lynse.http.shipper.ShipperRoutes;
+import java.util.function.Supplier;
+
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.ingest.IngestRoutes;
@@ -38,11 +43,11 @@ import java.util.Map;
  * by {@link ServeOptions#application}, and provides two beans: a {@link Backend} and a {@link
  * ServiceInfo}.
  *
- * <p>A request passes the filters in this order: request id and timer, API key, body limits.
+ * <p>A request passes the filters in this order: request id and timer, shipper protocol, API key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
-@Import({Routes.class, IngestRoutes.class, LogRoutes.class, ServiceController.class})
+@Import({Routes.class, IngestRoutes.class, ShipperRoutes.class, LogRoutes.class, ServiceController.class})
 public class HttpApi {
 
     /** The lowest order for a service's own filters, which run after the filters of the API. */
@@ -163,7 +168,7 @@ public class HttpApi {
     @Bean
     FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(HttpApiSettings settings) {
         FilterRegistrationBean<ApiKeyFilter> registration =
-                registered(new ApiKeyFilter(settings.keys()), 1);
+                registered(new ApiKeyFilter(settings.keys()), 2);
         registration.setEnabled(settings.apiKey() != null);
         return registration;
     }
@@ -183,7 +188,12 @@ public class HttpApi {
                         settings.payloadLimit().toBytes(),
                         settings.requestTimeout(),
                         budgets::request),
-                2);
+                3);
+    }
+
+    @Bean
+    Supplier<ClusterIdentity> clusterIdentity(ObjectProvider<ServiceInfo> serviceInfo) {
+        return () -> serviceInfo.getObject().identity();
     }
 
     @Bean

@@ -1,5 +1,8 @@
 package io.lynse.http.app;
 
+import io.lynse.http.shipper.ClusterIdentity;
+import io.lynse.http.logs.LogApiSettings;
+
 import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.codec.JsonOut;
 import io.lynse.model.ProductVersion;
@@ -18,14 +21,21 @@ import java.util.TreeMap;
 final class ServiceController {
 
     private final ServiceInfo serviceInfo;
+    private final LogApiSettings logSettings;
 
-    ServiceController(ServiceInfo serviceInfo) {
+    ServiceController(ServiceInfo serviceInfo, LogApiSettings logSettings) {
+        this.logSettings = logSettings;
         this.serviceInfo = serviceInfo;
     }
 
+    /** Adds the members and the header by which Elasticsearch clients recognize a server. */
     @GetMapping("/")
     void root(HttpServletResponse response) throws IOException {
-        send(response, 200, serviceInfo.root());
+        var body =
+                new TreeMap<>(serviceInfo.identity().rootMembers(logSettings.elasticsearchVersion()));
+        body.putAll(serviceInfo.root());
+        response.setHeader(ClusterIdentity.PRODUCT_HEADER, ClusterIdentity.PRODUCT);
+        send(response, 200, body);
     }
 
     /** Adds LynxDB's {@code data} member to the liveness response. The status is always 200. */

@@ -1,5 +1,7 @@
 package io.lynse.http.app;
 
+import io.lynse.http.shipper.ClusterIdentity;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +26,11 @@ public interface ServiceInfo {
     /** Returns whether {@code GET /health} reports a problem. Must not contact a peer. */
     default boolean isDegraded() {
         return !readiness().ready();
+    }
+
+    /** Returns the names and addresses that Elasticsearch clients see. Must not contact a peer. */
+    default ClusterIdentity identity() {
+        return ClusterIdentity.STANDALONE;
     }
 
     /** Returns the response to {@code GET /readyz}. */

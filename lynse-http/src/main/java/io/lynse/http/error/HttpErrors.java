@@ -154,7 +154,7 @@ public final class HttpErrors {
             HttpServletRequest request, HttpServletResponse response, LynseError error)
             throws IOException {
         if (LogErrors.appliesTo(request)) {
-            LogErrors.send(response, LogErrors.of(error));
+            LogErrors.send(request, response, LogErrors.of(error));
             return;
         }
         HttpError answer = toHttpError(error);
@@ -189,7 +189,7 @@ public final class HttpErrors {
             HttpServletRequest request, HttpServletResponse response, HttpRejection rejection)
             throws IOException {
         if (LogErrors.appliesTo(request)) {
-            LogErrors.send(response, LogErrors.of(rejection));
+            LogErrors.send(request, response, LogErrors.of(rejection));
             return;
         }
         if (rejection.status() == 429 || rejection.status() == 503) {

@@ -58,8 +58,9 @@ public final class LogErrors {
         }
     }
 
-    /** Returns whether the request's path is under {@code /api/v1}. */
+    /** Returns whether the request is under {@code /api/v1} or has an {@link ErrorFormat}. */
     public static boolean appliesTo(HttpServletRequest request) {
+        if (request.getAttribute(ErrorFormat.ATTRIBUTE) != null) return true;
         String path = request.getRequestURI(); // null if Tomcat could not parse the request line
         return path != null
                 && path.startsWith(PREFIX)
@@ -80,7 +81,7 @@ public final class LogErrors {
     public static void write(
             HttpServletRequest request, HttpServletResponse response, Throwable failure)
             throws IOException {
-        send(response, describe(request, response, failure));
+        send(request, response, describe(request, response, failure));
     }
 
     /** Maps any exception. An unexpected exception is a bug, and is logged here, once. */
@@ -209,11 +210,15 @@ public final class LogErrors {
         }
     }
 
-    public static void send(HttpServletResponse response, LogError error) throws IOException {
+    public static void send(HttpServletRequest request, HttpServletResponse response, LogError error) throws IOException {
         response.resetBuffer();
+        setHeaders(response, error);
+        if (request.getAttribute(ErrorFormat.ATTRIBUTE) instanceof ErrorFormat format) {
+            format.send(request, response, error);
+            return;
+        }
         response.setStatus(error.status());
         response.setContentType("application/json");
-        setHeaders(response, error);
         error.writeTo(new JsonOut(256).raw("{\"error\":")).raw("}").finish(response);
     }
 
@@ -221,6 +226,6 @@ public final class LogErrors {
     public static void notFound(HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         String route = request.getMethod() + " " + request.getRequestURI();
-        send(response, new LogError(404, "NOT_FOUND", "no such route: " + route));
+        send(request, response, new LogError(404, "NOT_FOUND", "no such route: " + route));
     }
 }

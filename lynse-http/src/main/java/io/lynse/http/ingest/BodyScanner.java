@@ -27,7 +27,7 @@ public final class BodyScanner {
     private boolean overflowed;
     private @Nullable TextSlice piece;
 
-    BodyScanner(InputStream in, RequestMemory memory) {
+    public BodyScanner(InputStream in, RequestMemory memory) {
         this.in = in;
         this.memory = memory;
         memory.countHeap((long) HEAP_PER_BUFFER_BYTE * INITIAL_BYTES);

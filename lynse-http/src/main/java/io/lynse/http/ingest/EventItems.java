@@ -98,16 +98,7 @@ public final class EventItems {
         if (!FieldExtractor.json(fields.bytes(), fields.offset(), fields.length(), overrides))
             return false;
         LineParser.assignBuiltIns(overrides);
-        for (int i = 0; i < overrides.fieldCount(); i++) {
-            LogEvent.Field field = overrides.field(i);
-            FieldExtractor.put(
-                    event,
-                    field.name(),
-                    field.type(),
-                    field.bytes(),
-                    field.offset(),
-                    field.length());
-        }
+        FieldExtractor.putAll(event, overrides);
         return true;
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.node.app;
 
 import io.lynse.http.app.ServiceInfo;
+import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.Topology;
@@ -49,6 +50,11 @@ final class ClusterNodeInfo implements ServiceInfo {
     @Override
     public Map<String, Object> health() {
         return coordinator.health();
+    }
+
+    @Override
+    public ClusterIdentity identity() {
+        return coordinator.identity();
     }
 
     @Override

@@ -73,9 +73,7 @@ public final class LogEvent {
 
     /** Starts a new event with the given raw line, no fields and time 0. */
     public LogEvent reset(byte[] bytes, int offset, int length) {
-        raw = bytes;
-        rawOffset = offset;
-        rawLength = length;
+        setRaw(bytes, offset, length);
         timeNanos = 0;
         fieldCount = 0;
         byName.clear();
@@ -85,6 +83,14 @@ public final class LogEvent {
     public LogEvent reset(String line) {
         byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
         return reset(bytes, 0, bytes.length);
+    }
+
+    /** Replaces the raw line, and keeps the fields. */
+    public LogEvent setRaw(byte[] bytes, int offset, int length) {
+        raw = bytes;
+        rawOffset = offset;
+        rawLength = length;
+        return this;
     }
 
     /** Sets the time, in nanoseconds since the Unix epoch. */

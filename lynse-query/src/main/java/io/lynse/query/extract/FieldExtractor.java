@@ -46,4 +46,12 @@ public final class FieldExtractor {
         if (event.fieldCount() < FIELDS_MAX || event.find(name) != null)
             event.set(name, type, bytes, offset, length);
     }
+
+    /** Copies all fields of {@code source} to the event, within its field limit. */
+    public static void putAll(LogEvent event, LogEvent source) {
+        for (int i = 0; i < source.fieldCount(); i++) {
+            LogEvent.Field field = source.field(i);
+            put(event, field.name(), field.type(), field.bytes(), field.offset(), field.length());
+        }
+    }
 }

@@ -135,11 +135,6 @@ public final class JsonCursor {
         return FieldNameCache.get(text, textOffset, textLength);
     }
 
-    /** Returns a cursor over the object or array that {@link #readValue} has just read. */
-    public JsonCursor reread() {
-        return new JsonCursor(text, textOffset, textLength);
-    }
-
     private void begin(char bracket) {
         expect(bracket);
         if (++depth > DEPTH_MAX)

@@ -1,0 +1,131 @@
+package io.lynse.http.shipper;
+
+import io.lynse.http.ingest.EventOrigin;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
+import io.lynse.http.error.HttpRejection;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import io.lynse.http.ingest.IngestProtocol;
+import io.lynse.http.ingest.IngestRequest;
+import io.lynse.http.ingest.IngestService;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lynse.http.codec.JsonOut;
+import io.lynse.query.extract.JsonSyntaxException;
+import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.http.error.LogErrors;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+
+import com.google.rpc.Code;
+import com.google.rpc.Status;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
+import org.springframework.web.HttpRequestHandler;
+
+/** Serves OTLP/HTTP for logs. Every response has the encoding of its request. */
+final class OtlpProtocol implements ShipperProtocol {
+    static final Set<String> PATHS = Set.of("/v1/logs", "/api/v1/otlp/v1/logs");
+
+    private static final String PROTOBUF = "application/x-protobuf";
+
+    private final IngestService ingest;
+
+    OtlpProtocol(IngestService ingest) {
+        this.ingest = ingest;
+    }
+
+    @Override
+    public @Nullable HttpRequestHandler route(String method, String path) {
+        return method.equals("POST") && PATHS.contains(path) ? this::export : null;
+    }
+
+    private void export(HttpServletRequest http, HttpServletResponse response) throws IOException {
+        boolean protobuf = isProtobuf(http);
+        if (!protobuf && !hasType(http, "application/json")) {
+            throw new HttpRejection(
+                    415, "INVALID_REQUEST", "Content-Type must be application/json or " + PROTOBUF);
+        }
+        EventOrigin origin = EventOrigin.fromHeaders(http, EventOrigin.MAIN_STREAM);
+        IngestRequest request = ingest.begin(http, IngestProtocol.OTLP);
+        var events = new OtlpEvents(request, origin);
+        byte[] body = request.readAll(!protobuf);
+        try {
+            if (protobuf) {
+                OtlpProtobufReader.read(body, events);
+            } else {
+                OtlpJsonReader.read(body, events);
+            }
+        } catch (InvalidProtocolBufferException | JsonSyntaxException invalid) {
+            throw LogErrors.validation(
+                    "The body is not an ExportLogsServiceRequest: " + invalid.getMessage());
+        }
+        request.commit();
+        if (protobuf) {
+            sendProtobuf(response, 200, protobufResult(request));
+        } else {
+            ShipperProtocol.sendJson(response, 200, jsonResult(request));
+        }
+    }
+
+    private static byte[] protobufResult(IngestRequest request) {
+        String failure = request.firstFailure();
+        if (failure == null) return new byte[0];
+        return ExportLogsServiceResponse.newBuilder()
+                .setPartialSuccess(
+                        ExportLogsPartialSuccess.newBuilder()
+                                .setRejectedLogRecords(request.failed())
+                                .setErrorMessage(failure))
+                .build()
+                .toByteArray();
+    }
+
+    private static JsonOut jsonResult(IngestRequest request) {
+        String failure = request.firstFailure();
+        if (failure == null) return new JsonOut(2).raw("{}");
+        return new JsonOut(128)
+                .raw("{\"partialSuccess\":{\"rejectedLogRecords\":")
+                .string(Integer.toString(request.failed()))
+                .raw(",\"errorMessage\":")
+                .string(failure)
+                .raw("}}");
+    }
+
+    /** Sends a {@code google.rpc.Status}. */
+    @Override
+    public void send(HttpServletRequest request, HttpServletResponse response, LogError error)
+            throws IOException {
+        Code code =
+                switch (error.status()) {
+                    case 401 -> Code.UNAUTHENTICATED;
+                    case 413, 429 -> Code.RESOURCE_EXHAUSTED;
+                    case 503 -> Code.UNAVAILABLE;
+                    case 408, 504 -> Code.DEADLINE_EXCEEDED;
+                    default -> error.status() < 500 ? Code.INVALID_ARGUMENT : Code.INTERNAL;
+                };
+        if (isProtobuf(request)) {
+            var status = Status.newBuilder().setCode(code.getNumber()).setMessage(error.message());
+            sendProtobuf(response, error.status(), status.build().toByteArray());
+        } else {
+            var status = new JsonOut(128).raw("{\"code\":").number(code.getNumber());
+            status.raw(",\"message\":").string(error.message()).raw("}");
+            ShipperProtocol.sendJson(response, error.status(), status);
+        }
+    }
+
+    private static void sendProtobuf(HttpServletResponse response, int status, byte[] body)
+            throws IOException {
+        response.setStatus(status);
+        response.setContentType(PROTOBUF);
+        response.setContentLength(body.length);
+        response.getOutputStream().write(body);
+    }
+
+    private static boolean isProtobuf(HttpServletRequest request) {
+        return hasType(request, PROTOBUF) || hasType(request, "application/protobuf");
+    }
+
+    private static boolean hasType(HttpServletRequest request, String type) {
+        String given = request.getContentType();
+        return given != null && given.regionMatches(true, 0, type, 0, type.length());
+    }
+}

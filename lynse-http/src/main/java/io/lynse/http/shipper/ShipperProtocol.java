@@ -1,0 +1,31 @@
+package io.lynse.http.shipper;
+
+import io.lynse.http.error.ErrorFormat;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import io.lynse.http.codec.JsonOut;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.web.HttpRequestHandler;
+
+/** The routes and the error format of one shipper protocol. */
+interface ShipperProtocol extends ErrorFormat {
+
+    /** Returns the handler of a route, or null if the protocol has no such route. */
+    @Nullable HttpRequestHandler route(String method, String path);
+
+    /** Sets the headers that every response has, including errors. */
+    default void setHeaders(HttpServletResponse response) {}
+
+    static void sendJson(HttpServletResponse response, int status, JsonOut body)
+            throws IOException {
+        response.setStatus(status);
+        response.setContentType("application/json");
+        body.finish(response);
+    }
+
+    /** Returns a handler that always sends the same JSON. */
+    static HttpRequestHandler constant(int status, String json) {
+        return (_, response) -> sendJson(response, status, new JsonOut(json.length()).raw(json));
+    }
+}

@@ -1,0 +1,43 @@
+package io.lynse.http.shipper;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import io.lynse.http.ingest.IngestService;
+import java.util.List;
+import io.lynse.http.logs.LogApiSettings;
+import java.util.function.Supplier;
+
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.core.Ordered;
+
+/** Registers the routes of the shipper protocols. */
+@Configuration(proxyBeanMethods = false)
+public class ShipperRoutes {
+
+    @Bean
+    OtlpListener otlpListener(LogApiSettings settings) {
+        return new OtlpListener(settings.otlpListen());
+    }
+
+    @Bean
+    ShipperRouter shipperRouter(
+            IngestService ingest,
+            Supplier<ClusterIdentity> identity,
+            LogApiSettings settings,
+            OtlpListener otlpListener) {
+        return new ShipperRouter(
+                List.of(
+                        new OtlpProtocol(ingest),
+                        new HecProtocol(ingest),
+                        new ElasticsearchProtocol(
+                                ingest, identity, settings.elasticsearchVersion())),
+                otlpListener);
+    }
+
+    @Bean
+    FilterRegistrationBean<ShipperRouter> shipperFilter(ShipperRouter router) {
+        var registration = new FilterRegistrationBean<>(router);
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
+        return registration;
+    }
+}
