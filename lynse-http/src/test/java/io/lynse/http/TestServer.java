@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.LogBackend;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.web.server.WebServer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -26,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Serves the HTTP API from a real Tomcat on a free loopback port, usually backed by {@link
@@ -54,11 +59,28 @@ public final class TestServer implements AutoCloseable {
                 settings);
     }
 
+    /** Starts a server that also has log streams. */
+    public TestServer(InMemoryDatabases databases, LogBackend logs, Map<String, Object> settings) {
+        this(
+                new Backend(databases, databases, databases, databases, databases),
+                logs,
+                databases.cluster(),
+                settings);
+    }
+
     /**
      * @param coordinator whether the server presents itself as a coordinator instead of a
      *     standalone node
      */
     public TestServer(Backend backend, boolean coordinator, Map<String, Object> settings) {
+        this(backend, null, coordinator, settings);
+    }
+
+    private TestServer(
+            Backend backend,
+            @Nullable LogBackend logs,
+            boolean coordinator,
+            Map<String, Object> settings) {
         ServiceInfo serviceInfo =
                 coordinator
                         ? ServiceInfo.coordinator(() -> true)
@@ -73,6 +95,7 @@ public final class TestServer implements AutoCloseable {
                 starting -> {
                     starting.getBeanFactory().registerSingleton("backend", backend);
                     starting.getBeanFactory().registerSingleton("face", serviceInfo);
+                    if (logs != null) starting.getBeanFactory().registerSingleton("logs", logs);
                 });
         context = application.run();
         base =
@@ -84,6 +107,10 @@ public final class TestServer implements AutoCloseable {
 
     public <T> T bean(Class<T> type) {
         return context.getBean(type);
+    }
+
+    public WebServer webServer() {
+        return Objects.requireNonNull(((WebServerApplicationContext) context).getWebServer());
     }
 
     public URI uri(String path) {

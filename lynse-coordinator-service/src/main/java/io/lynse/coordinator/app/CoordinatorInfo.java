@@ -6,8 +6,8 @@ import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CoordinatorImage;
-import java.util.HashMap;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**

@@ -232,7 +232,8 @@ public class CoordinatorNode {
     }
 
     @Bean
-    ServiceInfo serviceInfo(CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health) {
+    ServiceInfo serviceInfo(
+            CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health) {
         return new CoordinatorInfo(settings.coordinatorId(), authority, health);
     }
 

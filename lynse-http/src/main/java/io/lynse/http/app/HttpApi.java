@@ -1,10 +1,5 @@
 package io.lynse.http.app;
 
-import io.lynse.http.shipper.ClusterIdentity;
-import org.springframework.beans.factory.ObjectProvider;
-import io.lynse.http.shipper.ShipperRoutes;
-import java.util.function.Supplier;
-
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.ingest.IngestRoutes;
@@ -16,6 +11,8 @@ import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.route.Routes;
+import io.lynse.http.shipper.ClusterIdentity;
+import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
@@ -23,6 +20,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.Filter;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
@@ -37,17 +35,25 @@ import org.springframework.core.Ordered;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The Spring configuration of the public HTTP API. A service imports it into an application created
  * by {@link ServeOptions#application}, and provides two beans: a {@link Backend} and a {@link
  * ServiceInfo}.
  *
- * <p>A request passes the filters in this order: request id and timer, shipper protocol, API key, body limits.
+ * <p>A request passes the filters in this order: request id and timer, shipper protocol, API key,
+ * body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
-@Import({Routes.class, IngestRoutes.class, ShipperRoutes.class, LogRoutes.class, ServiceController.class})
+@Import({
+    Routes.class,
+    IngestRoutes.class,
+    ShipperRoutes.class,
+    LogRoutes.class,
+    ServiceController.class
+})
 public class HttpApi {
 
     /** The lowest order for a service's own filters, which run after the filters of the API. */

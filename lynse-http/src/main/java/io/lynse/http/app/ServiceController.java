@@ -1,10 +1,9 @@
 package io.lynse.http.app;
 
-import io.lynse.http.shipper.ClusterIdentity;
-import io.lynse.http.logs.LogApiSettings;
-
 import io.lynse.http.app.ServiceInfo.Readiness;
 import io.lynse.http.codec.JsonOut;
+import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.model.ProductVersion;
 
 import jakarta.servlet.http.HttpServletResponse;
@@ -32,7 +31,8 @@ final class ServiceController {
     @GetMapping("/")
     void root(HttpServletResponse response) throws IOException {
         var body =
-                new TreeMap<>(serviceInfo.identity().rootMembers(logSettings.elasticsearchVersion()));
+                new TreeMap<>(
+                        serviceInfo.identity().rootMembers(logSettings.elasticsearchVersion()));
         body.putAll(serviceInfo.root());
         response.setHeader(ClusterIdentity.PRODUCT_HEADER, ClusterIdentity.PRODUCT);
         send(response, 200, body);

@@ -56,7 +56,8 @@ public final class ApiKeyFilter implements Filter {
         if (PUBLIC_PATHS.contains(path) || isAuthorized(path, authorization)) {
             chain.doFilter(request, response);
         } else if (LogErrors.appliesTo(http)) {
-            LogErrors.send(http, 
+            LogErrors.send(
+                    http,
                     (HttpServletResponse) response,
                     authorization == null ? AUTH_REQUIRED : INVALID_TOKEN);
         } else {

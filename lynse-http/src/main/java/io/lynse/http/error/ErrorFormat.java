@@ -1,9 +1,11 @@
 package io.lynse.http.error;
 
+import io.lynse.http.error.LogErrors.LogError;
+
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+
 import java.io.IOException;
-import io.lynse.http.error.LogErrors.LogError;
 
 /**
  * The error format of another product's protocol. If a request has one under {@link #ATTRIBUTE},

@@ -210,7 +210,9 @@ public final class LogErrors {
         }
     }
 
-    public static void send(HttpServletRequest request, HttpServletResponse response, LogError error) throws IOException {
+    public static void send(
+            HttpServletRequest request, HttpServletResponse response, LogError error)
+            throws IOException {
         response.resetBuffer();
         setHeaders(response, error);
         if (request.getAttribute(ErrorFormat.ATTRIBUTE) instanceof ErrorFormat format) {

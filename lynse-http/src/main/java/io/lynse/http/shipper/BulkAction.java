@@ -1,10 +1,12 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.ingest.TextSlice;
 import io.lynse.query.extract.JsonCursor;
 import io.lynse.query.extract.JsonSyntaxException;
+
 import org.jspecify.annotations.Nullable;
+
 import java.util.Set;
-import io.lynse.http.ingest.TextSlice;
 
 /** The action line of a bulk request, such as {@code {"create":{"_index":"app","_id":"7"}}}. */
 record BulkAction(String name, @Nullable String index, @Nullable String id) {

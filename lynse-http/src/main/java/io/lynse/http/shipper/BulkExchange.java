@@ -1,26 +1,29 @@
 package io.lynse.http.shipper;
 
-import io.lynse.http.ingest.BodyScanner;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import io.lynse.http.ingest.EventOrigin;
-import io.lynse.query.extract.FieldExtractor;
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.error.HttpRejection;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.ingest.BodyScanner;
+import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestProtocol;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.http.codec.JsonOut;
-import io.lynse.http.error.LogErrors;
-import io.lynse.query.event.LogEvent;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.extract.FieldExtractor;
+import io.lynse.query.extract.JsonCursor;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** One Elasticsearch bulk request, and its response with one item per action. */
@@ -53,7 +56,8 @@ final class BulkExchange {
         readActions(request.scanText());
         request.commit();
         long took = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        String head = "{\"took\":" + took + ",\"errors\":" + (request.failed() > 0) + ",\"items\":[";
+        String head =
+                "{\"took\":" + took + ",\"errors\":" + (request.failed() > 0) + ",\"items\":[";
         response.setContentType("application/json");
         response.setContentLength(head.length() + items.position() + 2);
         var out = response.getOutputStream();
@@ -109,8 +113,12 @@ final class BulkExchange {
         }
         LogEvent event = request.start(document);
         if (!FieldExtractor.json(document.bytes(), document.offset(), document.length(), event)) {
-            String reason = "the document must be a JSON object with at most %d levels";
-            fail(action, INVALID_DOCUMENT, reason.formatted(JsonCursor.DEPTH_MAX));
+            fail(
+                    action,
+                    INVALID_DOCUMENT,
+                    "the document must be a JSON object with at most "
+                            + JsonCursor.DEPTH_MAX
+                            + " levels");
             return;
         }
         LogEvent.Field message = messageField == null ? null : event.find(messageField);

@@ -9,7 +9,8 @@ import java.util.TreeMap;
  * @param httpAddresses the {@code host:port} of each node by name; if empty, only this node is
  *     listed, at the address that the client used
  */
-public record ClusterIdentity(String nodeName, String clusterId, Map<String, String> httpAddresses) {
+public record ClusterIdentity(
+        String nodeName, String clusterId, Map<String, String> httpAddresses) {
     public static final ClusterIdentity STANDALONE =
             new ClusterIdentity("lynse", "standalone", Map.of());
     public static final String PRODUCT_HEADER = "X-Elastic-Product";

@@ -1,22 +1,24 @@
 package io.lynse.http.shipper;
 
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import io.lynse.http.ingest.IngestService;
-import io.lynse.http.codec.JsonOut;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.lynse.http.error.LogErrors.LogError;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import java.util.TreeMap;
-
 import static io.lynse.http.shipper.ShipperProtocol.constant;
 import static io.lynse.http.shipper.ShipperProtocol.sendJson;
 
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.http.ingest.IngestService;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.HttpRequestHandler;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Serves Elasticsearch's bulk API, and the routes that its clients call before they send data. */
 final class ElasticsearchProtocol implements ShipperProtocol {
@@ -55,7 +57,9 @@ final class ElasticsearchProtocol implements ShipperProtocol {
         return switch (method) {
             case "POST" -> bulk(path);
             case "PUT" ->
-                    setupObject(path) == null ? bulk(path) : constant(200, "{\"acknowledged\":true}");
+                    setupObject(path) == null
+                            ? bulk(path)
+                            : constant(200, "{\"acknowledged\":true}");
             case "GET" -> path.isEmpty() && !prefixed ? null : handshake(path);
             case "HEAD" -> isIndex(path) ? constant(200, "{}") : handshake(path);
             default -> null;

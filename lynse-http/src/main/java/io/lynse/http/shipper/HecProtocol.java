@@ -1,34 +1,36 @@
 package io.lynse.http.shipper;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.lynse.http.limit.BodyFilter;
+import static io.lynse.http.shipper.ShipperProtocol.constant;
+import static io.lynse.http.shipper.ShipperProtocol.sendJson;
+
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.error.LogErrors.LogError;
 import io.lynse.http.ingest.BodyScanner;
 import io.lynse.http.ingest.EventItems;
 import io.lynse.http.ingest.EventOrigin;
-import io.lynse.query.event.FieldType;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestProtocol;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.http.codec.JsonOut;
-import io.lynse.query.extract.JsonSyntaxException;
-import java.util.LinkedHashMap;
-import io.lynse.http.error.LogErrors.LogError;
-import io.lynse.http.error.LogErrors;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.lynse.http.codec.QueryParameters;
-import io.lynse.memory.RequestMemory;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.http.limit.BodyFilter;
+import io.lynse.memory.RequestMemory;
+import io.lynse.query.event.FieldType;
+import io.lynse.query.extract.JsonCursor;
+import io.lynse.query.extract.JsonSyntaxException;
 
-import static io.lynse.http.shipper.ShipperProtocol.constant;
-import static io.lynse.http.shipper.ShipperProtocol.sendJson;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.HttpRequestHandler;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Serves Splunk's HTTP Event Collector (HEC). A request is stored completely or refused. */
 final class HecProtocol implements ShipperProtocol {
@@ -170,6 +172,11 @@ final class HecProtocol implements ShipperProtocol {
     }
 
     private static JsonOut status(String text, int code) {
-        return new JsonOut(64).raw("{\"text\":").string(text).raw(",\"code\":").number(code).raw("}");
+        return new JsonOut(64)
+                .raw("{\"text\":")
+                .string(text)
+                .raw(",\"code\":")
+                .number(code)
+                .raw("}");
     }
 }

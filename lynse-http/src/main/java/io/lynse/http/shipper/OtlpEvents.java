@@ -1,20 +1,22 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.codec.JsonOut;
+import io.lynse.http.error.LogErrors;
 import io.lynse.http.ingest.EventOrigin;
-import io.lynse.query.extract.FieldExtractor;
-import io.lynse.query.event.FieldType;
-import java.io.IOException;
 import io.lynse.http.ingest.IngestLimits;
 import io.lynse.http.ingest.IngestRequest;
-import io.lynse.http.codec.JsonOut;
-import io.lynse.query.extract.LineParser;
-import java.util.Locale;
-import io.lynse.http.error.LogErrors;
-import io.lynse.query.event.LogEvent;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.charset.StandardCharsets;
 import io.lynse.http.ingest.TextSlice;
+import io.lynse.query.event.FieldType;
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.extract.FieldExtractor;
+import io.lynse.query.extract.LineParser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Map;
 
 /** Converts the resources and records of one OTLP request to events. Not thread-safe. */
 final class OtlpEvents {
@@ -36,6 +38,12 @@ final class OtlpEvents {
     OtlpEvents(IngestRequest request, EventOrigin defaults) {
         this.request = request;
         this.defaults = defaults;
+        origin = defaults;
+    }
+
+    /** Starts records that have no resource. */
+    void clearResource() {
+        resourceFields.reset("");
         origin = defaults;
     }
 

@@ -1,19 +1,20 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.ingest.TextSlice;
+import io.lynse.query.extract.JsonCursor;
+import io.lynse.query.extract.JsonSyntaxException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.io.IOException;
-import io.lynse.query.extract.JsonCursor;
-import io.lynse.query.extract.JsonSyntaxException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.lynse.http.ingest.TextSlice;
-
-import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
 /**
@@ -41,7 +42,7 @@ final class OtlpJsonReader {
     private static void readResourceLogs(TextSlice resourceLogs, OtlpEvents events)
             throws IOException {
         // The resource may be absent, or may follow its records.
-        events.startResource(0, Map::of);
+        events.clearResource();
         JsonCursor members = resourceLogs.json();
         for (members.beginObject(); members.nextMember(); ) {
             boolean wanted = memberName(members).equals("resource");

@@ -1,12 +1,12 @@
 package io.lynse.http.shipper;
 
-import org.jspecify.annotations.Nullable;
-
 import jakarta.servlet.ServletRequest;
-import org.apache.tomcat.util.threads.VirtualThreadExecutor;
-import org.springframework.boot.web.server.Ssl;
+
 import org.apache.catalina.connector.Connector;
+import org.apache.tomcat.util.threads.VirtualThreadExecutor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 /** Opens the optional second port, which serves only OTLP/HTTP, without TLS. */

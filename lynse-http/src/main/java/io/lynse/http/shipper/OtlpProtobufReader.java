@@ -1,27 +1,30 @@
 package io.lynse.http.shipper;
 
-import io.opentelemetry.proto.common.v1.AnyValue;
-import java.util.ArrayList;
-import io.opentelemetry.proto.common.v1.ArrayValue;
-import java.util.Base64;
-import java.nio.ByteBuffer;
 import com.google.protobuf.CodedInputStream;
-import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
-import java.util.HexFormat;
-import java.io.IOException;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+
 import io.lynse.query.extract.JsonCursor;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.ArrayValue;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.common.v1.KeyValueList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import io.opentelemetry.proto.logs.v1.LogRecord;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.opentelemetry.proto.resource.v1.Resource;
 import io.opentelemetry.proto.logs.v1.ResourceLogs;
 import io.opentelemetry.proto.logs.v1.ScopeLogs;
-import com.google.protobuf.WireFormat;
+import io.opentelemetry.proto.resource.v1.Resource;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Reads an ExportLogsServiceRequest in protobuf, one record at a time. The generated parser would
@@ -49,7 +52,7 @@ final class OtlpProtobufReader {
     private static void readResourceLogs(ByteBuffer resourceLogs, OtlpEvents events)
             throws IOException {
         // The resource may be absent, or may follow its records.
-        events.startResource(0, Map::of);
+        events.clearResource();
         forEach(
                 resourceLogs,
                 ResourceLogs.RESOURCE_FIELD_NUMBER,

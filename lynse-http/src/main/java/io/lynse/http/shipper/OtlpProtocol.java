@@ -1,26 +1,29 @@
 package io.lynse.http.shipper;
 
-import io.lynse.http.ingest.EventOrigin;
-import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.Code;
+import com.google.rpc.Status;
+
+import io.lynse.http.codec.JsonOut;
 import io.lynse.http.error.HttpRejection;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import io.lynse.http.error.LogErrors;
+import io.lynse.http.error.LogErrors.LogError;
+import io.lynse.http.ingest.EventOrigin;
 import io.lynse.http.ingest.IngestProtocol;
 import io.lynse.http.ingest.IngestRequest;
 import io.lynse.http.ingest.IngestService;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.lynse.http.codec.JsonOut;
 import io.lynse.query.extract.JsonSyntaxException;
-import io.lynse.http.error.LogErrors.LogError;
-import io.lynse.http.error.LogErrors;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-
-import com.google.rpc.Code;
-import com.google.rpc.Status;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.HttpRequestHandler;
+
+import java.io.IOException;
+import java.util.Set;
 
 /** Serves OTLP/HTTP for logs. Every response has the encoding of its request. */
 final class OtlpProtocol implements ShipperProtocol {

@@ -1,8 +1,9 @@
 package io.lynse.http.shipper;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The members of an OTLP log record that are stored. A value is a String, Long, Double, Boolean,

@@ -1,12 +1,14 @@
 package io.lynse.http.shipper;
 
-import io.lynse.http.error.ErrorFormat;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import io.lynse.http.codec.JsonOut;
-import org.jspecify.annotations.Nullable;
+import io.lynse.http.error.ErrorFormat;
 
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.HttpRequestHandler;
+
+import java.io.IOException;
 
 /** The routes and the error format of one shipper protocol. */
 interface ShipperProtocol extends ErrorFormat {

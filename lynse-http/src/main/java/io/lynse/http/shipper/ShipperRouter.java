@@ -1,22 +1,24 @@
 package io.lynse.http.shipper;
 
 import io.lynse.http.error.ErrorFormat;
-import jakarta.servlet.FilterChain;
 import io.lynse.http.error.HttpErrors;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import jakarta.servlet.ServletException;
 
 import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.servlet.HandlerExecutionChain;
 import org.springframework.web.servlet.HandlerMapping;
+
+import java.io.IOException;
+import java.util.List;
 
 /**
  * Finds the shipper route of a request. As a filter, it runs before the API key is checked, so that

@@ -1,14 +1,15 @@
 package io.lynse.http.shipper;
 
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import io.lynse.http.ingest.IngestService;
-import java.util.List;
 import io.lynse.http.logs.LogApiSettings;
-import java.util.function.Supplier;
 
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
+
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Registers the routes of the shipper protocols. */
 @Configuration(proxyBeanMethods = false)

@@ -1,0 +1,89 @@
+package io.lynse.http.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.http.error.HttpRejection;
+import io.lynse.memory.RequestMemory;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+class BodyScannerTest {
+    private static final String TEXT = "first é\r\n\r\n \t\n  second 😀 \nthird";
+    private static final List<String> LINES = List.of("first é", "second 😀", "third");
+
+    private static List<String> lines(byte[] body, @Nullable String contentType, int bytesPerRead)
+            throws IOException {
+        var in =
+                new ByteArrayInputStream(body) {
+                    @Override
+                    public synchronized int read(byte[] target, int offset, int length) {
+                        return super.read(target, offset, Math.min(length, bytesPerRead));
+                    }
+                };
+        var scanner =
+                new BodyScanner(BodyDecoder.toUtf8(in, contentType), RequestMemory.unbounded());
+        var lines = new ArrayList<String>();
+        while (scanner.nextLine()) {
+            TextSlice line = scanner.piece();
+            lines.add(line == null ? "too long" : line.text());
+        }
+        return lines;
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void theByteOrderMarkDecidesTheEncoding(String charset) throws IOException {
+        byte[] body = ("\uFEFF" + TEXT).getBytes(Charset.forName(charset));
+        assertThat(lines(body, "text/plain; charset=ISO-8859-1", 1)).isEqualTo(LINES);
+    }
+
+    @Test
+    void keepsSurrogatePairsAcrossReads() throws IOException {
+        String line = "a" + "😀".repeat(20_000);
+        assertThat(lines(line.getBytes(StandardCharsets.UTF_16), null, 8192)).containsExactly(line);
+    }
+
+    @Test
+    void usesTheDeclaredCharset() throws IOException {
+        assertThat(lines(new byte[] {(byte) 0x80}, "text/plain;Charset=\"windows-1252\"", 9))
+                .containsExactly("€");
+        assertThatThrownBy(() -> lines(utf8("a"), "text/plain; charset=no such", 9))
+                .isInstanceOfSatisfying(
+                        HttpRejection.class, error -> assertThat(error.status()).isEqualTo(415));
+    }
+
+    @Test
+    void replacesInvalidUtf8() {
+        TextSlice repaired = new TextSlice(new byte[] {'a', (byte) 0xE9, 'b'}, 0, 3).repair();
+        assertThat(repaired.bytes()).isEqualTo(utf8("a\uFFFDb"));
+    }
+
+    @Test
+    void removesTheByteOrderMarksOfConcatenatedFiles() throws IOException {
+        assertThat(lines(utf8("\uFEFFa\n\uFEFF\r\n\uFEFFb\n"), null, 2)).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1000, Integer.MAX_VALUE})
+    void skipsOnlyTheLinesOverTheLimit(int bytesPerRead) throws IOException {
+        String longest = "x".repeat(IngestLimits.LINE_BYTES_MAX);
+        String body = longest + "\r\n" + longest + "x\na\n" + longest.repeat(3) + "\nb\n";
+        assertThat(lines(utf8(body + longest.repeat(2)), null, bytesPerRead))
+                .containsExactly(longest, "too long", "a", "too long", "b", "too long");
+    }
+}

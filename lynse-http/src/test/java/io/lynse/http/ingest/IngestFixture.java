@@ -1,0 +1,118 @@
+package io.lynse.http.ingest;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.InMemoryDatabases;
+import io.lynse.http.TestServer;
+import io.lynse.http.backend.LogBackend;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.event.EventBatch;
+import io.lynse.query.event.IngestPart;
+import io.lynse.query.event.LogEvent;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A test server whose log backend has three shards, and records what it is asked to store. */
+public final class IngestFixture implements LogBackend, AutoCloseable {
+    public final TestServer server;
+
+    /** The fields of each event, with its time, raw line and stream. */
+    public final List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
+
+    /** Each part as {@code shard/number:events}. */
+    final List<String> parts = new CopyOnWriteArrayList<>();
+
+    final List<Long> digests = new CopyOnWriteArrayList<>();
+    public volatile @Nullable LynseError failure;
+
+    public IngestFixture(Map<String, Object> settings) {
+        server = new TestServer(new InMemoryDatabases(false), this, settings);
+    }
+
+    public void reset() {
+        events.clear();
+        parts.clear();
+        digests.clear();
+        failure = null;
+    }
+
+    public HttpResponse<byte[]> send(String method, String path, byte[] body, String... headers) {
+        var request = HttpRequest.newBuilder(server.uri(path));
+        if (headers.length > 0) request.headers(headers);
+        return server.send(
+                request.method(method, HttpRequest.BodyPublishers.ofByteArray(body)).build());
+    }
+
+    public HttpResponse<byte[]> post(String path, String body, String... headers) {
+        return send("POST", path, body.getBytes(StandardCharsets.UTF_8), headers);
+    }
+
+    @Override
+    public List<QueryShard> shards() {
+        return Collections.nCopies(
+                3,
+                new QueryShard() {
+                    @Override
+                    public String name() {
+                        return "empty";
+                    }
+
+                    @Override
+                    public byte[] execute(byte[] request, Deadline deadline) {
+                        return new byte[0];
+                    }
+                });
+    }
+
+    @Override
+    public int replicationFactor() {
+        return 1;
+    }
+
+    @Override
+    public void ingest(Ingest ingest, RequestMemory memory, Deadline deadline) {
+        LynseError error = failure;
+        if (error != null) throw new LynseException(error);
+        digests.add(ingest.digest());
+        for (IngestPart part : ingest.parts()) {
+            int count = part.streams().stream().mapToInt(IngestPart.StreamEvents::count).sum();
+            parts.add(part.shard() + "/" + part.number() + ":" + count);
+            part.streams().forEach(stream -> events.addAll(decode(stream)));
+        }
+    }
+
+    private static List<Map<String, Object>> decode(IngestPart.StreamEvents stream) {
+        byte[] bytes = new byte[stream.batch().remaining()];
+        stream.batch().duplicate().get(bytes);
+        var decoded = new ArrayList<Map<String, Object>>();
+        var event = new LogEvent();
+        for (EventBatch.Reader reader = EventBatch.parse(bytes).reader(); reader.next(event); ) {
+            var fields = new HashMap<String, Object>();
+            fields.put("index", stream.stream());
+            fields.put("_raw", event.raw());
+            fields.put("_time", Instant.EPOCH.plusNanos(event.timeNanos()).toString());
+            for (int i = 0; i < event.fieldCount(); i++)
+                fields.put(event.field(i).name(), event.field(i).value());
+            decoded.add(fields);
+        }
+        return decoded;
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

@@ -1,0 +1,177 @@
+package io.lynse.http.ingest;
+
+import static io.lynse.http.TestServer.body;
+import static io.lynse.http.TestServer.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.MeterRegistry;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.zip.GZIPOutputStream;
+
+class IngestRoutesIT {
+    private static final String RAW = "/api/v1/ingest/raw";
+    private static final String ITEMS = "/api/v1/ingest";
+
+    @AutoClose
+    private static final IngestFixture LOGS =
+            new IngestFixture(
+                    Map.of("lynse.http.request-heap", "24MB", "lynse.http.request-memory", "16MB"));
+
+    @BeforeEach
+    void reset() {
+        LOGS.reset();
+    }
+
+    private static void assertRefused(HttpResponse<byte[]> response, int status, String code) {
+        assertThat(response.statusCode()).as(text(response)).isEqualTo(status);
+        assertThat(body(response).at("/error/code").asString()).isEqualTo(code);
+        assertThat(LOGS.events).isEmpty();
+    }
+
+    private static HttpResponse<byte[]> postGzip(String text, int times) throws IOException {
+        var compressed = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(compressed)) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            for (int i = 0; i < times; i++) out.write(bytes);
+        }
+        return LOGS.send("POST", RAW, compressed.toByteArray(), "Content-Encoding", "gzip");
+    }
+
+    @Test
+    void headersOverrideExtractedFields() {
+        String line = "2020-01-02T03:04:05Z host=a source=b n=1";
+        var response =
+                LOGS.post(
+                        RAW,
+                        line + "\r\n\r\n",
+                        "Content-Type",
+                        "application/x-www-form-urlencoded",
+                        "X-Index",
+                        "app",
+                        "X-Host",
+                        "h");
+        assertThat(text(response)).isEqualTo("{\"data\":{\"accepted\":1,\"failed\":0}}");
+        assertThat(LOGS.events)
+                .containsExactly(
+                        Map.of(
+                                "_time", "2020-01-02T03:04:05Z",
+                                "_raw", line,
+                                "index", "app",
+                                "host", "h",
+                                "_source", "b",
+                                "_sourcetype", "raw",
+                                "n", "1"));
+    }
+
+    @Test
+    void countsEventsByOutcome() {
+        MeterRegistry registry = LOGS.server.bean(MeterRegistry.class);
+        Supplier<List<Double>> counts =
+                () ->
+                        List.of(
+                                        "events",
+                                        "failed.events",
+                                        "bytes",
+                                        "events.without.timestamp",
+                                        "events.without.host")
+                                .stream()
+                                .map(name -> registry.get("lynse.logs.ingest." + name))
+                                .map(search -> search.tag("protocol", "raw").counter().count())
+                                .toList();
+        List<Double> before = counts.get();
+        var response = LOGS.post(RAW, "host=a\nb\n" + "x".repeat(IngestLimits.LINE_BYTES_MAX + 1));
+        assertThat(body(response).at("/data/failed").asInt()).isEqualTo(1);
+        List<Double> added = List.of(2.0, 1.0, 7.0, 2.0, 1.0);
+        for (int i = 0; i < added.size(); i++)
+            assertThat(counts.get().get(i) - before.get(i)).isEqualTo(added.get(i));
+    }
+
+    @Test
+    void aRetryHasTheSamePartsAndDigest() {
+        String lines = ("host=api-01 " + "x".repeat(1000) + "\n").repeat(2500) + "host=web-01";
+        LOGS.post(RAW, lines, "Idempotency-Key", "k");
+        List<String> parts = List.copyOf(LOGS.parts);
+        assertThat(parts)
+                .map(part -> part.split(":", -1)[0])
+                .containsExactly("0/0", "1/0", "1/1", "1/2");
+        LOGS.parts.clear();
+        LOGS.post(RAW, lines, "Idempotency-Key", "k");
+        assertThat(LOGS.parts).isEqualTo(parts);
+        LOGS.post(RAW, lines + "2", "Idempotency-Key", "k");
+        LOGS.post(RAW, lines, "Idempotency-Key", "k", "X-Index", "other");
+        assertThat(LOGS.digests.get(1)).isEqualTo(LOGS.digests.get(0));
+        assertThat(LOGS.digests.subList(1, 4)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void limitsTheDecompressedBody() throws IOException {
+        String mebibyte = "a" + " ".repeat((1 << 20) - 2) + "\n";
+        assertRefused(postGzip(mebibyte, 101), 413, "INVALID_REQUEST");
+        assertThat(body(postGzip(mebibyte, 100)).at("/data/accepted").asInt()).isEqualTo(100);
+    }
+
+    @Test
+    void refusesEventsThatExceedTheMemoryBudget() throws IOException {
+        assertRefused(postGzip("a\n".repeat(1000), 1000), 413, "INVALID_REQUEST");
+    }
+
+    @Test
+    void refusesAnInvalidIndexName() {
+        assertRefused(LOGS.post(RAW, "a", "X-Index", "../a"), 400, "VALIDATION_ERROR");
+    }
+
+    @Test
+    void storesValidItemsAndCountsTheOthers() {
+        var response =
+                LOGS.post(
+                        ITEMS,
+                        """
+                        [{"event":"n=1 m=\\"}\\"","time":1700000000.5,"host":"h","index":"i",
+                          "sourcetype":"t","fields":{"n":3,"host":"x","_time":1}},
+                         {"host":"h"}, {"event":" "}, {"event":"a","time":"soon"},
+                         {"event":"a","index":"a b"}, {"event":"a","fields":[]}]
+                        """);
+        assertThat(body(response).get("data").toString())
+                .isEqualTo("{\"accepted\":1,\"failed\":5}");
+        assertThat(LOGS.events)
+                .containsExactly(
+                        Map.of(
+                                "_time", "2023-11-14T22:13:20.500Z",
+                                "_raw", "n=1 m=\"}\"",
+                                "index", "i",
+                                "host", "h",
+                                "_source", "http",
+                                "_sourcetype", "t",
+                                "n", 3L,
+                                "m", "}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "{\"event\":\"a\"}",
+                "[\"a\"]",
+                "[{\"event\":\"a\"},]",
+                "[{\"event\":\"a\"}",
+                "[{\"event\":\"a\"}] x",
+                "[{\"event\":\"a\"},{\"event\":a}]"
+            })
+    void refusesAnythingButAnArrayOfObjects(String json) {
+        assertRefused(LOGS.post(ITEMS, json), 400, "INVALID_JSON");
+    }
+}
