@@ -44,7 +44,7 @@ class SegmentFilePropertyTest {
     @MethodSource("seeds")
     void writtenAndMergedSegmentsReadLikeTheirBatches(long seed) throws IOException {
         var random = new Random(new Random(seed).nextLong());
-        var events = new GeneratedEvents(random);
+        var events = new SegmentTestEvents(random);
         var all = new ArrayList<Numbered>();
         Path merged = directory.resolve("merged");
         try (var merge = SegmentFileWriter.create(merged, Compression.LZ4)) {
@@ -54,7 +54,7 @@ class SegmentFilePropertyTest {
                                 events.nextBatch(1),
                                 events.nextBatch(1 + random.nextInt(1 << random.nextInt(10))));
                 Path path = directory.resolve(compression.name());
-                SegmentDescription written = GeneratedEvents.write(path, compression, batches);
+                SegmentDescription written = SegmentTestEvents.write(path, compression, batches);
                 try (var segment = SegmentFile.open(path)) {
                     assertThat(segment.description()).isEqualTo(written);
                     assertSameEvents(segment, batches, random);
@@ -80,7 +80,7 @@ class SegmentFilePropertyTest {
                             .set("b" + row, FieldType.STRING, "v"));
         Path path = directory.resolve("sparse");
         var batches = List.of(new Numbered(1, EventBatch.parse(batch.toBytes())));
-        assertThat(GeneratedEvents.write(path, Compression.LZ4, batches).bytes())
+        assertThat(SegmentTestEvents.write(path, Compression.LZ4, batches).bytes())
                 .isLessThan(10_000 * 50);
         try (var segment = SegmentFile.open(path)) {
             ChunkReader reader = segment.chunks().getFirst().open();
@@ -98,7 +98,7 @@ class SegmentFilePropertyTest {
                         .reset(raw, 0, raw.length)
                         .set("body", FieldType.STRING, raw, 3, raw.length - 5);
         Path path = directory.resolve("large");
-        GeneratedEvents.write(
+        SegmentTestEvents.write(
                 path,
                 Compression.LZ4,
                 List.of(

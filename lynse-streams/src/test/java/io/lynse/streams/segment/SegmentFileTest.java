@@ -82,7 +82,7 @@ class SegmentFileTest {
         Path path = directory.resolve(name);
         return SegmentFile.open(
                 path,
-                GeneratedEvents.write(path, Compression.LZ4, List.of(batches)),
+                SegmentTestEvents.write(path, Compression.LZ4, List.of(batches)),
                 reported::add);
     }
 

@@ -18,7 +18,7 @@ import java.util.Random;
 import java.util.UUID;
 
 /** Generates events that exercise every column encoding, with a random schema per instance. */
-final class GeneratedEvents {
+final class SegmentTestEvents {
     private static final int KINDS = 13;
     private static final List<String> SEPARATORS = List.of("", " ", "\",\"", "=", "a", "0", " É ");
     private static final List<String> WORDS =
@@ -36,7 +36,7 @@ final class GeneratedEvents {
     private long sequence = 1;
     private long time = 1_700_000_000_000_000_000L;
 
-    GeneratedEvents(Random random) {
+    SegmentTestEvents(Random random) {
         this.random = random;
         irregular = random.nextBoolean();
         for (int i = random.nextInt(9); i >= 0; i--)
