@@ -3,7 +3,11 @@ package io.lynse.engine.filter;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import java.util.regex.MatchResult;
+import io.lynse.model.RegexSyntax;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.regex.Matcher;
 
 /**
  * Compiles client-supplied regular expressions with size limits. RE2/J matches in linear time, but
@@ -16,31 +20,30 @@ final class Patterns {
 
     private static final long EXPANDED_SIZE_MAX = 500_000;
 
-    private static final java.util.regex.Pattern REPETITIONS =
-            java.util.regex.Pattern.compile("\\{(\\d*),?(\\d*)\\}");
-
     private Patterns() {}
 
     /**
-     * @throws PatternSyntaxException if the pattern is invalid or would use too much memory
+     * @throws PatternSyntaxException if the pattern is invalid, would use too much memory, or would
+     *     hang RE2/J
      */
     static Pattern compile(String pattern) {
         if (pattern.length() > CHARS_MAX) throw new PatternSyntaxException(TOO_LONG);
         long expandedSize = pattern.length();
-        for (MatchResult counts : REPETITIONS.matcher(pattern).results().toList()) {
+        for (Matcher element = RegexSyntax.elements(pattern); element.find(); ) {
             // Assume the worst case, in which all repetitions are nested.
-            expandedSize *= Math.max(count(counts.group(1)), count(counts.group(2)));
+            expandedSize *= Math.max(count(element.group("min")), count(element.group("max")));
             if (expandedSize > EXPANDED_SIZE_MAX) {
                 throw new PatternSyntaxException("the pattern's repetition counts are too large");
             }
+        }
+        if (RegexSyntax.foldsForever(pattern)) {
+            throw new PatternSyntaxException(RegexSyntax.FOLDS_FOREVER);
         }
         return Pattern.compile(pattern);
     }
 
     /** Parses a repetition count. RE2 itself rejects counts above 1,000. */
-    private static int count(String digits) {
-        return digits.isEmpty()
-                ? 1
-                : digits.length() > 4 ? 1_000 : Math.clamp(Integer.parseInt(digits), 1, 1_000);
+    private static int count(@Nullable String digits) {
+        return digits == null ? 1 : Math.clamp(Integer.parseInt(digits), 1, 1_000);
     }
 }
