@@ -1,0 +1,169 @@
+package io.lynse.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.lynse.model.Deadline;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.query.event.EventBatch;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.streams.block.StreamTable;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.testkit.disk.InterceptingFileSystem;
+import io.lynse.wire.v1.AppendEvents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.lynse.streams.TestStreams.waitUntil;
+
+class StreamDatasetIT {
+    @TempDir Path directory;
+
+    @Test
+    void aSnapshotKeepsItsEventsAndFilesUntilItIsClosed() throws IOException {
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            node.append("main", "stored");
+            node.stop();
+            node.append("main", "buffered");
+            Path segment = node.files(".seg").getFirst();
+
+            try (EventSnapshot before = node.dataset().snapshot()) {
+                node.expire(2);
+                node.pinCheckpoint();
+                assertThat(TestStreams.events(before, "main")).containsExactly("1 stored", "2 buffered");
+                try (EventSnapshot after = node.dataset().snapshot()) {
+                    assertThat(after.version()).isNotEqualTo(before.version());
+                    assertThat(after.streams()).singleElement().extracting(StreamSummary::events).isEqualTo(0L);
+                }
+            }
+
+            assertThat(segment).doesNotExist();
+        }
+    }
+
+    @Test
+    void chunksAreSelectedByTimeAndSequence() {
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            node.append("main", "a"); // the time of an event is the length of its line
+            node.pinCheckpoint();
+            node.append("main", "bbb");
+            try (EventSnapshot snapshot = node.dataset().snapshot()) {
+                assertThat(snapshot.chunks("main", 1, 2, 0)).extracting(EventChunk::firstSequence).containsExactly(1L);
+                assertThat(snapshot.chunks("main", 3, 3, 0)).extracting(EventChunk::firstSequence).containsExactly(2L);
+                assertThat(snapshot.chunks("main", 0, 9, 1)).extracting(EventChunk::firstSequence).containsExactly(2L);
+                assertThat(snapshot.chunks("main", 0, 9, 2)).isEmpty();
+                assertThat(snapshot.chunks("unknown", 0, 9, 0)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void anEntryThatExceedsTheStreamLimitChangesNothing() {
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            AppendEvents.Builder many = TestStreams.entry(1, 1000);
+            for (int i = 1; i < StreamTable.STREAMS_MAX; i++) many.addStreams(TestStreams.batch("s" + i, List.of("a")));
+            node.submit(many.build());
+            AppendEvents.Builder twoMore = TestStreams.entry(1, 1000);
+            for (String name : List.of("s1", "last", "excess")) twoMore.addStreams(TestStreams.batch(name, List.of("b")));
+
+            assertThat(node.submit(twoMore.build())).isInstanceOf(ApplyResult.Rejected.class).asString().contains("excess");
+
+            node.append("last", "c");
+            assertThat(node.events("s1")).containsExactly("1 a");
+            assertThat(node.events("last")).containsExactly("1000 c");
+            node.expire(2); // avoids 1,000 flushes at the end
+        }
+    }
+
+    @Test
+    void aSlowStreamDoesNotAccumulateFiles() throws IOException {
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            for (int i = 0; i < 40; i++) {
+                node.append("main", "line");
+                node.pinCheckpoint();
+            }
+            waitUntil(() -> node.summaries().getFirst().segments() < 12);
+            assertThat(node.events("main")).isEqualTo(IntStream.rangeClosed(1, 40).mapToObj(i -> i + " line").toList());
+            node.stop();
+            node.replica(); // deletes the output of a merge that ended after the last commit
+            assertThat(node.files(".seg")).hasSizeLessThan(13);
+        }
+    }
+
+    @Test
+    void manySingleEventBatchesFormFewChunks() {
+        var table = new StreamTable(new StreamDirectory(directory), null);
+        EventBatch batch = EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
+        for (int lsn = 1; lsn <= 100_000; lsn++) {
+            table.append(new Lsn(lsn), 1, Long.MAX_VALUE, List.of(Map.entry("main", batch)));
+            try (EventSnapshot snapshot = table.snapshot()) {
+                assertThat(snapshot.chunks("main", 0, 9, lsn - 1).size()).isOne();
+            }
+        }
+        try (table; EventSnapshot snapshot = table.snapshot()) {
+            assertThat(snapshot.chunks("main", 0, 9, 0)).hasSize(25);
+        }
+    }
+
+    @Test
+    void applyWaitsWhileTheMemtablesExceedTheBudget() throws InterruptedException {
+        var flushMayProceed = new CompletableFuture<Boolean>();
+        Path gated = InterceptingFileSystem.path(directory.resolve("node"), change -> !change.path().toString().endsWith(".seg") || flushMayProceed.join());
+        try (var node = new TestStreams(gated, TestStreams.SMALL)) {
+            try {
+                node.append("main", "x".repeat(20_000));
+                var blocked = CompletableFuture.runAsync(() -> node.append("main", "second"));
+                waitUntil(() -> Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream).anyMatch(frame -> frame.getMethodName().equals("awaitRoom")));
+                assertThat(node.events("main")).hasSize(1);
+
+                flushMayProceed.complete(true);
+                blocked.join();
+            } finally {
+                flushMayProceed.complete(true);
+            }
+            assertThat(node.events("main")).hasSize(2);
+            assertThat(node.resources.counters().backpressureNanos().sum()).isPositive();
+            node.stop();
+            assertThat(node.resources.memtableBytes()).isZero();
+        }
+    }
+
+    @Test
+    void aWaitingReaderWakesUpOnAnAppendAndOnClose() throws InterruptedException {
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            StreamDataset dataset = node.dataset();
+            Deadline never = Deadline.after(Duration.ofDays(1));
+            Thread first = Thread.ofVirtual().start(() -> dataset.awaitEventsAfter(0, never));
+            Thread second = Thread.ofVirtual().start(() -> dataset.awaitEventsAfter(1, never));
+
+            node.append("main", "a");
+            assertThat(first.join(Duration.ofMinutes(1))).isTrue();
+            assertThat(second.isAlive()).isTrue();
+
+            node.stop();
+            assertThat(second.join(Duration.ofMinutes(1))).isTrue();
+        }
+    }
+
+    @Test
+    void checksumsDifferIfAnEventOrItsStreamDiffers() {
+        try (var first = new TestStreams(directory.resolve("1"), TestStreams.LARGE);
+                var otherLine = new TestStreams(directory.resolve("2"), TestStreams.LARGE);
+                var otherStream = new TestStreams(directory.resolve("3"), TestStreams.LARGE)) {
+            assertThat(first.checksum().collections()).isEmpty();
+            first.append("main", "a");
+            otherLine.append("main", "b");
+            otherStream.append("other", "a");
+            assertThat(List.of(first.checksum(), otherLine.checksum(), otherStream.checksum())).doesNotHaveDuplicates();
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.lynse.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.storage.dataset.StateChecksum;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.testkit.disk.Change;
+import io.lynse.testkit.disk.InterceptingFileSystem;
+import io.lynse.testkit.disk.PowerFailureDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import com.google.protobuf.MessageLite;
+
+/**
+ * Random entries against a model, with restarts, power failures, copies and snapshots. Every
+ * acknowledged event must be present exactly once, with the same sequence number. Pass {@code
+ * -Dseeds=N} for a longer run.
+ */
+class StreamRecoveryIT {
+    @TempDir Path temporary;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("seeds", 2));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void replicasWithDifferentFilesMatchTheModelAndEachOther(long seed) throws IOException {
+        var random = new Random(seed);
+        var model = new StreamModel(random);
+        try (var restarting = new TestStreams(temporary.resolve("a"), TestStreams.SMALL);
+                var buffering = new TestStreams(temporary.resolve("b"), TestStreams.LARGE)) {
+            for (int step = 0; step < 120; step++) {
+                MessageLite entry = model.next();
+                assertThat(restarting.submit(entry)).isEqualTo(buffering.submit(entry));
+                switch (random.nextInt(25)) {
+                    case 0 -> restarting.stop();
+                    case 1, 2 -> restarting.pinCheckpoint();
+                    case 3, 4 -> restarting.submit(entry); // a retry
+                    case 5, 6 -> {
+                        model.verify(restarting);
+                        assertThat(restarting.checksum()).isEqualTo(buffering.checksum());
+                    }
+                    default -> {}
+                }
+            }
+            model.verify(buffering);
+            restarting.stop();
+            model.verify(restarting);
+            assertThat(restarting.files("manifest")).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void powerFailuresLoseAndRepeatNothing(long seed) throws IOException {
+        var random = new Random(seed);
+        var model = new StreamModel(new Random(seed));
+        var disk = new PowerFailureDisk(Files.createDirectory(temporary.resolve("trash")), _ -> true);
+        Path directory = InterceptingFileSystem.path(temporary.resolve("node"), disk);
+        MessageLite unacknowledged = null;
+        for (int start = 0; start < 10; start++) {
+            try (var node = new TestStreams(directory, TestStreams.SMALL)) {
+                if (unacknowledged != null) node.submit(unacknowledged);
+                unacknowledged = null;
+                model.verify(node);
+                if (random.nextBoolean()) {
+                    disk.cutPowerAfter(random.nextInt(200));
+                } else {
+                    disk.cutPowerAt(StreamRecoveryIT::isCommitStep, 1 + random.nextInt(25));
+                }
+                try {
+                    while (!disk.isPoweredOff()) {
+                        unacknowledged = model.next();
+                        node.submit(unacknowledged);
+                        unacknowledged = null;
+                        if (random.nextInt(5) == 0) node.pinCheckpoint();
+                    }
+                } catch (RuntimeException failure) {
+                    if (!disk.isPoweredOff()) throw failure;
+                }
+            }
+            disk.restorePower(random);
+        }
+    }
+
+    private static boolean isCommitStep(Change change) {
+        String name = change.path().getFileName().toString();
+        return name.startsWith("manifest") || name.startsWith("catalog") || change instanceof Change.Delete || change instanceof Change.SyncDirectory;
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aCopyOfALiveDirectoryHasEverythingUpToThePinnedCheckpoint(long seed) throws IOException {
+        var random = new Random(seed);
+        var model = new StreamModel(random);
+        Path source = temporary.resolve("source");
+        Path target = temporary.resolve("copy");
+        var later = new ArrayList<MessageLite>();
+        try (var node = new TestStreams(source, TestStreams.SMALL)) {
+            for (int step = 0; step < 30; step++) node.submit(model.next());
+            node.pinCheckpoint();
+            long pinnedLsn = node.replica().appliedLsn().value();
+            List<Path> files = listWhileChanging(source);
+            Collections.shuffle(files, random);
+            for (Path file : files) {
+                later.add(model.next());
+                node.submit(later.getLast());
+                // A lease takes a checkpoint without replacing the pin.
+                if (random.nextInt(4) == 0) node.replica().leaseSnapshot(node.replica().nodeId()).close();
+                copyIfExists(file, target.resolve(source.relativize(file)));
+            }
+            for (Path manifest : node.files("manifest_")) copyIfExists(manifest, target.resolve(source.relativize(manifest)));
+            try (var copy = new TestStreams(target, TestStreams.SMALL)) {
+                int contained = Math.toIntExact(copy.replica().appliedLsn().value() - pinnedLsn);
+                assertThat(contained).isNotNegative();
+                later.subList(contained, later.size()).forEach(copy::submit);
+                model.verify(copy);
+            }
+        }
+    }
+
+    private static List<Path> listWhileChanging(Path directory) throws IOException {
+        var found = new ArrayList<Path>();
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.sorted().toList()) {
+                found.addAll(Files.isDirectory(entry) ? listWhileChanging(entry) : List.of(entry));
+            }
+        }
+        return found;
+    }
+
+    private static void copyIfExists(Path from, Path to) throws IOException {
+        Files.createDirectories(to.getParent());
+        try {
+            Files.write(to, Files.readAllBytes(from));
+        } catch (NoSuchFileException deleted) {
+            // A copy tool skips a file that vanished, too.
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aSnapshotSurvivesLaterMergesAndExpiryOnItsSource(long seed) {
+        var model = new StreamModel(new Random(seed));
+        try (var source = new TestStreams(temporary.resolve("source"), TestStreams.SMALL);
+                var receiver = new TestStreams(temporary.resolve("receiver"), TestStreams.SMALL)) {
+            receiver.append("replaced", "old");
+            receiver.pinCheckpoint();
+            for (int step = 0; step < 40; step++) source.submit(model.next());
+            StateChecksum expected = source.checksum();
+            try (SnapshotLease lease = source.replica().leaseSnapshot(receiver.replica().nodeId());
+                    EventSnapshot outlivesTheData = receiver.dataset().snapshot()) {
+                source.expire(Long.MAX_VALUE);
+                source.pinCheckpoint();
+                receiver.install(lease);
+                assertThat(outlivesTheData.lastSequence()).isEqualTo(1);
+            }
+            assertThat(receiver.checksum()).isEqualTo(expected);
+            for (int step = 0; step < 10; step++) receiver.submit(model.next());
+            receiver.stop();
+            model.verify(receiver);
+        }
+    }
+}

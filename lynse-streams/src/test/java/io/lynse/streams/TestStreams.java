@@ -1,0 +1,202 @@
+package io.lynse.streams;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import com.google.protobuf.ByteString;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.FieldType;
+import io.lynse.query.event.LogEvent;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
+import io.lynse.query.source.StreamSummary;
+import io.lynse.storage.LocalReplica;
+import io.lynse.storage.StorageSettings;
+import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.StateChecksum;
+import io.lynse.storage.dataset.StoredCollection;
+import io.lynse.storage.disk.DiskSpace;
+import io.lynse.storage.disk.Watermarks;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.storage.entry.ParsedEntry;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.storage.log.RetentionLimits;
+import io.lynse.storage.resource.StorageResources;
+import io.lynse.storage.snapshot.IncomingFiles;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.streams.segment.Compression;
+import io.lynse.wire.v1.AppendEvents;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.ExpireBlocks;
+import io.lynse.wire.v1.StreamBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.MessageLite;
+import io.lynse.storage.log.LogSettings;
+
+/** A replica that has only log streams, with small segments and a disk whose free space is set. */
+final class TestStreams implements AutoCloseable {
+    static final StreamSettings SMALL = new StreamSettings(Compression.LZ4, 4096, 16_384);
+    static final StreamSettings LARGE = StreamSettings.defaults(Compression.ZSTD);
+    static final long PLENTY = 1L << 40;
+
+    private static final AtomicLong WRITE_IDS = new AtomicLong();
+
+    final AtomicLong freeBytes = new AtomicLong(PLENTY);
+    final StreamResources resources;
+    private final StorageResources storage = new StorageResources(0);
+    private final Path directory;
+    private @Nullable LocalReplica replica;
+
+    TestStreams(Path directory, StreamSettings settings) {
+        this.directory = directory;
+        resources = new StreamResources(settings);
+    }
+
+    /** Returns the replica, and opens it if it is not open. */
+    LocalReplica replica() {
+        if (replica != null) return replica;
+        var space = new DiskSpace() {
+            @Override
+            public long freeBytes() {
+                return freeBytes.get();
+            }
+
+            @Override
+            public long totalBytes() {
+                return PLENTY;
+            }
+        };
+        var log = new LogSettings(32 << 10, 8 << 10, 1 << 20, Duration.ofMillis(20));
+        var settings = new StorageSettings(directory, log, RetentionLimits.DEFAULT, 64 << 20, Duration.ofMinutes(1), Duration.ofDays(1), Long.MAX_VALUE, space, new Watermarks(2 << 20, 1 << 20));
+        replica = LocalReplica.open(settings, new StreamFormat(resources), storage);
+        return replica;
+    }
+
+    StreamDataset dataset() {
+        return replica().requireStore().dataset(StreamDataset.class);
+    }
+
+    static StreamBatch batch(String stream, List<String> lines) {
+        var writer = new EventBatchWriter();
+        for (String line : lines) {
+            writer.add(new LogEvent().reset(line).setTime(line.length()).set("host", FieldType.STRING, "web"));
+        }
+        return StreamBatch.newBuilder().setStream(stream).setEvents(ByteString.copyFrom(writer.toBytes())).build();
+    }
+
+    static AppendEvents.Builder entry(long arrivalMillis, long blockBytesMax) {
+        return AppendEvents.newBuilder().setWriteId(new WriteId(1, WRITE_IDS.incrementAndGet()).toBytes()).setArrivalMillis(arrivalMillis).setBlockBytesMax(blockBytesMax);
+    }
+
+    static ParsedEntry parse(MessageLite message) {
+        EntryType type = message instanceof AppendEvents ? EntryType.APPEND_EVENTS : EntryType.EXPIRE_BLOCKS;
+        return StreamEntries.parse(type.getNumber(), 1, ByteBuffer.wrap(message.toByteArray()));
+    }
+
+    ApplyResult.Result submit(MessageLite message) {
+        return replica().requireStore().submit(new Epoch(1), parse(message)).join().result();
+    }
+
+    void append(String stream, String... lines) {
+        append(1, Long.MAX_VALUE, stream, lines);
+    }
+
+    void append(long arrivalMillis, long blockBytesMax, String stream, String... lines) {
+        assertThat(submit(entry(arrivalMillis, blockBytesMax).addStreams(batch(stream, List.of(lines))).build())).isEqualTo(new ApplyResult.EventsAppended(lines.length));
+    }
+
+    void expire(long beforeMillis) {
+        submit(ExpireBlocks.newBuilder().setArrivedBeforeMillis(beforeMillis).build());
+    }
+
+    /** Takes a checkpoint and pins it. */
+    void pinCheckpoint() {
+        replica().requireStore().pinCheckpoint();
+    }
+
+    /** Returns each event as its sequence number and raw line, in sequence order. */
+    static List<String> events(EventSnapshot snapshot, String stream) {
+        var chunks = new ArrayList<>(snapshot.chunks(stream, Long.MIN_VALUE, Long.MAX_VALUE, 0));
+        chunks.sort(Comparator.comparingLong(EventChunk::firstSequence));
+        var events = new ArrayList<String>();
+        for (EventChunk chunk : chunks) {
+            ChunkReader reader = chunk.open();
+            for (int row = 0; row < chunk.size(); row++) events.add(reader.sequence(row) + " " + reader.raw(row));
+        }
+        return events;
+    }
+
+    List<String> events(String stream) {
+        try (EventSnapshot snapshot = dataset().snapshot()) {
+            return events(snapshot, stream);
+        }
+    }
+
+    List<StreamSummary> summaries() {
+        try (EventSnapshot snapshot = dataset().snapshot()) {
+            return snapshot.streams();
+        }
+    }
+
+    StateChecksum checksum() {
+        try (Dataset.ChecksumView view = Objects.requireNonNull(dataset().checksumView())) {
+            return Objects.requireNonNull(view.compute());
+        }
+    }
+
+    /** Returns the files of the streams whose names contain the text. */
+    List<Path> files(String text) throws IOException {
+        Path streams = directory.resolve("collections").resolve(StoredCollection.RESERVED_ID.toString());
+        if (!Files.isDirectory(streams)) return List.of();
+        try (Stream<Path> files = Files.list(streams)) {
+            return files.filter(file -> file.getFileName().toString().contains(text)).sorted().toList();
+        }
+    }
+
+    static void waitUntil(java.util.concurrent.Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1)).until(condition);
+    }
+
+    /** Replaces this replica's data by a snapshot. */
+    void install(SnapshotLease lease) {
+        try (SnapshotReceiver receiver = replica().snapshotReceiver()) {
+            receiver.begin(lease.manifest());
+            for (IncomingFiles.MissingRange range : receiver.missing()) {
+                ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(range.bytes()));
+                lease.read(range.file(), range.from(), bytes);
+                assertThat(receiver.append(range.file(), range.from(), bytes.flip())).isNotEqualTo(IncomingFiles.AppendResult.CORRUPT);
+            }
+            assertThat(receiver.verify(() -> false)).isNotNull();
+            replica().install(receiver);
+        }
+    }
+
+    /** Closes the replica. The next call opens it again. */
+    void stop() {
+        LocalReplica open = replica;
+        replica = null;
+        if (open != null) open.close();
+    }
+
+    @Override
+    public void close() {
+        try (storage; resources) {
+            stop();
+        }
+    }
+}
