@@ -1,6 +1,7 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import io.lynse.storage.apply.CommitRule;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.snapshot.SnapshotLease;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -132,6 +134,30 @@ class StreamRecoveryIT {
         }
     }
 
+    @Test
+    void aCopyOpensIfTheLogStartedAnotherSegmentAfterItsFilesWereListed() throws IOException {
+        Path source = temporary.resolve("source");
+        Path target = temporary.resolve("copy");
+        String line = "x".repeat(1000);
+        // The entry after the checkpoint starts a log segment in one of these rounds.
+        try (var node = new TestStreams(source, TestStreams.LARGE)) {
+            node.append("main", line);
+            for (int round = 1; round <= 40; round++) {
+                node.pinCheckpoint();
+                List<Path> files = listWhileChanging(source);
+                node.append("main", line);
+                if (listWhileChanging(source.resolve("log")).stream().allMatch(files::contains)) continue;
+                node.replica().leaseSnapshot(node.replica().nodeId()).close(); // trims the log
+                Path copied = target.resolve("round-" + round);
+                for (Path file : files) copyIfExists(file, copied.resolve(source.relativize(file)));
+                try (var copy = new TestStreams(copied, TestStreams.LARGE)) {
+                    assertThat(copy.events("main")).hasSizeBetween(round, round + 1);
+                }
+            }
+        }
+        assertThat(target).isNotEmptyDirectory();
+    }
+
     private static List<Path> listWhileChanging(Path directory) throws IOException {
         var found = new ArrayList<Path>();
         try (Stream<Path> entries = Files.list(directory)) {
@@ -169,6 +195,7 @@ class StreamRecoveryIT {
                 assertThat(outlivesTheData.lastSequence()).isEqualTo(1);
             }
             assertThat(receiver.checksum()).isEqualTo(expected);
+            receiver.replica().log().setCommitRule(new CommitRule.WhenDurable());
             for (int step = 0; step < 10; step++) receiver.submit(model.next());
             receiver.stop();
             model.verify(receiver);

@@ -237,10 +237,13 @@ public final class Retention {
     /**
      * Returns the first entry to retain. Pins that were added after the decision, or could not be
      * released, still apply. Requires the lock.
+     *
+     * <p>A pin also retains the entry before it. Its first entry may start a segment that a running
+     * copy of the directory has not listed, and that copy would otherwise get no log at all.
      */
     private long firstRetained(RetainedRange retained) {
         return pins.stream()
-                .mapToLong(pin -> pin.from().value())
+                .mapToLong(pin -> pin.from().value() - 1)
                 .reduce(retained.from().value(), Math::min);
     }
 
