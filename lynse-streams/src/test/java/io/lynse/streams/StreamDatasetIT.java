@@ -1,6 +1,9 @@
 package io.lynse.streams;
 
+import static io.lynse.streams.TestStreams.waitUntil;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.EventBatch;
@@ -12,6 +15,10 @@ import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.AppendEvents;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
-import static io.lynse.streams.TestStreams.waitUntil;
 
 class StreamDatasetIT {
     @TempDir Path directory;
@@ -39,10 +42,14 @@ class StreamDatasetIT {
             try (EventSnapshot before = node.dataset().snapshot()) {
                 node.expire(2);
                 node.pinCheckpoint();
-                assertThat(TestStreams.events(before, "main")).containsExactly("1 stored", "2 buffered");
+                assertThat(TestStreams.events(before, "main"))
+                        .containsExactly("1 stored", "2 buffered");
                 try (EventSnapshot after = node.dataset().snapshot()) {
                     assertThat(after.version()).isNotEqualTo(before.version());
-                    assertThat(after.streams()).singleElement().extracting(StreamSummary::events).isEqualTo(0L);
+                    assertThat(after.streams())
+                            .singleElement()
+                            .extracting(StreamSummary::events)
+                            .isEqualTo(0L);
                 }
             }
 
@@ -57,9 +64,15 @@ class StreamDatasetIT {
             node.pinCheckpoint();
             node.append("main", "bbb");
             try (EventSnapshot snapshot = node.dataset().snapshot()) {
-                assertThat(snapshot.chunks("main", 1, 2, 0)).extracting(EventChunk::firstSequence).containsExactly(1L);
-                assertThat(snapshot.chunks("main", 3, 3, 0)).extracting(EventChunk::firstSequence).containsExactly(2L);
-                assertThat(snapshot.chunks("main", 0, 9, 1)).extracting(EventChunk::firstSequence).containsExactly(2L);
+                assertThat(snapshot.chunks("main", 1, 2, 0))
+                        .extracting(EventChunk::firstSequence)
+                        .containsExactly(1L);
+                assertThat(snapshot.chunks("main", 3, 3, 0))
+                        .extracting(EventChunk::firstSequence)
+                        .containsExactly(2L);
+                assertThat(snapshot.chunks("main", 0, 9, 1))
+                        .extracting(EventChunk::firstSequence)
+                        .containsExactly(2L);
                 assertThat(snapshot.chunks("main", 0, 9, 2)).isEmpty();
                 assertThat(snapshot.chunks("unknown", 0, 9, 0)).isEmpty();
             }
@@ -70,12 +83,17 @@ class StreamDatasetIT {
     void anEntryThatExceedsTheStreamLimitChangesNothing() {
         try (var node = new TestStreams(directory, TestStreams.LARGE)) {
             AppendEvents.Builder many = TestStreams.entry(1, 1000);
-            for (int i = 1; i < StreamTable.STREAMS_MAX; i++) many.addStreams(TestStreams.batch("s" + i, List.of("a")));
+            for (int i = 1; i < StreamTable.STREAMS_MAX; i++)
+                many.addStreams(TestStreams.batch("s" + i, List.of("a")));
             node.submit(many.build());
             AppendEvents.Builder twoMore = TestStreams.entry(1, 1000);
-            for (String name : List.of("s1", "last", "excess")) twoMore.addStreams(TestStreams.batch(name, List.of("b")));
+            for (String name : List.of("s1", "last", "excess"))
+                twoMore.addStreams(TestStreams.batch(name, List.of("b")));
 
-            assertThat(node.submit(twoMore.build())).isInstanceOf(ApplyResult.Rejected.class).asString().contains("excess");
+            assertThat(node.submit(twoMore.build()))
+                    .isInstanceOf(ApplyResult.Rejected.class)
+                    .asString()
+                    .contains("excess");
 
             node.append("last", "c");
             assertThat(node.events("s1")).containsExactly("1 a");
@@ -92,7 +110,8 @@ class StreamDatasetIT {
                 node.pinCheckpoint();
             }
             waitUntil(() -> node.summaries().getFirst().segments() < 12);
-            assertThat(node.events("main")).isEqualTo(IntStream.rangeClosed(1, 40).mapToObj(i -> i + " line").toList());
+            assertThat(node.events("main"))
+                    .isEqualTo(IntStream.rangeClosed(1, 40).mapToObj(i -> i + " line").toList());
             node.stop();
             node.replica(); // deletes the output of a merge that ended after the last commit
             assertThat(node.files(".seg")).hasSizeLessThan(13);
@@ -102,14 +121,16 @@ class StreamDatasetIT {
     @Test
     void manySingleEventBatchesFormFewChunks() {
         var table = new StreamTable(new StreamDirectory(directory), null);
-        EventBatch batch = EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
+        EventBatch batch =
+                EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
         for (int lsn = 1; lsn <= 100_000; lsn++) {
             table.append(new Lsn(lsn), 1, Long.MAX_VALUE, List.of(Map.entry("main", batch)));
             try (EventSnapshot snapshot = table.snapshot()) {
                 assertThat(snapshot.chunks("main", 0, 9, lsn - 1).size()).isOne();
             }
         }
-        try (table; EventSnapshot snapshot = table.snapshot()) {
+        try (table;
+                EventSnapshot snapshot = table.snapshot()) {
             assertThat(snapshot.chunks("main", 0, 9, 0)).hasSize(25);
         }
     }
@@ -117,12 +138,23 @@ class StreamDatasetIT {
     @Test
     void applyWaitsWhileTheMemtablesExceedTheBudget() throws InterruptedException {
         var flushMayProceed = new CompletableFuture<Boolean>();
-        Path gated = InterceptingFileSystem.path(directory.resolve("node"), change -> !change.path().toString().endsWith(".seg") || flushMayProceed.join());
+        Path gated =
+                InterceptingFileSystem.path(
+                        directory.resolve("node"),
+                        change ->
+                                !change.path().toString().endsWith(".seg")
+                                        || flushMayProceed.join());
         try (var node = new TestStreams(gated, TestStreams.SMALL)) {
             try {
                 node.append("main", "x".repeat(20_000));
                 var blocked = CompletableFuture.runAsync(() -> node.append("main", "second"));
-                waitUntil(() -> Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream).anyMatch(frame -> frame.getMethodName().equals("awaitRoom")));
+                waitUntil(
+                        () ->
+                                Thread.getAllStackTraces().values().stream()
+                                        .flatMap(Arrays::stream)
+                                        .anyMatch(
+                                                frame ->
+                                                        frame.getMethodName().equals("awaitRoom")));
                 assertThat(node.events("main")).hasSize(1);
 
                 flushMayProceed.complete(true);
@@ -163,7 +195,8 @@ class StreamDatasetIT {
             first.append("main", "a");
             otherLine.append("main", "b");
             otherStream.append("other", "a");
-            assertThat(List.of(first.checksum(), otherLine.checksum(), otherStream.checksum())).doesNotHaveDuplicates();
+            assertThat(List.of(first.checksum(), otherLine.checksum(), otherStream.checksum()))
+                    .doesNotHaveDuplicates();
         }
     }
 }

@@ -1,20 +1,24 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
+
 import io.lynse.error.LynseError;
 import io.lynse.query.event.LogEvent;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.StreamBatch;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class StreamEntriesTest {
     private static final StreamBatch BATCH = TestStreams.batch("main", List.of("a"));
@@ -24,27 +28,39 @@ class StreamEntriesTest {
                 TestStreams.entry(1, 1),
                 TestStreams.entry(-1, 1).addStreams(BATCH),
                 TestStreams.entry(1, 0).addStreams(BATCH),
-                TestStreams.entry(1, 1).addStreams(BATCH).setWriteId(ByteString.copyFromUtf8("short")),
+                TestStreams.entry(1, 1)
+                        .addStreams(BATCH)
+                        .setWriteId(ByteString.copyFromUtf8("short")),
                 TestStreams.entry(1, 1).addStreams(TestStreams.batch("main", List.of())),
                 TestStreams.entry(1, 1).addStreams(BATCH.toBuilder().setStream("../up")),
                 TestStreams.entry(1, 1).addStreams(BATCH.toBuilder().setStream("")),
-                TestStreams.entry(1, 1).addStreams(BATCH.toBuilder().setEvents(BATCH.getEvents().substring(0, 9))));
+                TestStreams.entry(1, 1)
+                        .addStreams(
+                                BATCH.toBuilder().setEvents(BATCH.getEvents().substring(0, 9))));
     }
 
     @ParameterizedTest(name = "case {index}")
     @MethodSource("invalid")
     void anInvalidAppendDecodesToAnError(AppendEvents.Builder entry) {
-        assertThat(TestStreams.parse(entry.build()).decoded().entry().invalidReason()).isInstanceOf(LynseError.InvalidArgument.class);
+        assertThat(TestStreams.parse(entry.build()).decoded().entry().invalidReason())
+                .isInstanceOf(LynseError.InvalidArgument.class);
     }
 
     @Test
     void anAppendDoesNotReferToThePayload() {
-        byte[] payload = TestStreams.entry(1, 1).addStreams(BATCH).setRequestDigest(7).build().toByteArray();
-        DecodedEntry decoded = StreamEntries.decode(EntryType.APPEND_EVENTS_VALUE, 1, ByteBuffer.wrap(payload));
+        byte[] payload =
+                TestStreams.entry(1, 1).addStreams(BATCH).setRequestDigest(7).build().toByteArray();
+        DecodedEntry decoded =
+                StreamEntries.decode(EntryType.APPEND_EVENTS_VALUE, 1, ByteBuffer.wrap(payload));
         Arrays.fill(payload, (byte) 0);
 
         var event = new LogEvent();
-        ((StreamOperation.Append) decoded.entry()).batches().getFirst().batch().reader().next(event);
+        ((StreamOperation.Append) decoded.entry())
+                .batches()
+                .getFirst()
+                .batch()
+                .reader()
+                .next(event);
         assertThat(event.raw()).isEqualTo("a");
         assertThat(decoded.digest()).isEqualTo(7);
     }

@@ -1,7 +1,10 @@
 package io.lynse.streams;
 
+import static io.lynse.streams.TestStreams.waitUntil;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionName;
@@ -9,17 +12,17 @@ import io.lynse.storage.entry.ApplyResult;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.AppendEvents;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.lynse.streams.TestStreams.waitUntil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Corrupt files and full disks. */
 class StreamFailureIT {
@@ -32,7 +35,12 @@ class StreamFailureIT {
     }
 
     private static void assertUnavailable(Runnable call) {
-        assertThatThrownBy(call::run).isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.Unavailable.class));
+        assertThatThrownBy(call::run)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure ->
+                                assertThat(failure.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
     }
 
     @ParameterizedTest
@@ -53,7 +61,8 @@ class StreamFailureIT {
             assertThat(node.dataset().scrub(_ -> true)).isFalse();
 
             assertUnavailable(() -> node.events("bad"));
-            assertThat(node.replica().corruptCollections()).containsOnlyKeys(new CollectionName("_streams", "bad"));
+            assertThat(node.replica().corruptCollections())
+                    .containsOnlyKeys(new CollectionName("_streams", "bad"));
             assertUnavailable(() -> node.replica().leaseSnapshot(node.replica().nodeId()));
             node.append(9, 1000, "good", "three");
             assertThat(node.events("good")).containsExactly("2 two", "3 three");
@@ -86,7 +95,8 @@ class StreamFailureIT {
             flipByte(manifest, 30);
 
             assertUnavailable(() -> node.events("main"));
-            assertThatThrownBy(() -> node.append("main", "two")).hasCauseInstanceOf(LynseException.class);
+            assertThatThrownBy(() -> node.append("main", "two"))
+                    .hasCauseInstanceOf(LynseException.class);
             assertThat(node.replica().corruptCollections()).hasSize(1);
             node.stop();
 
@@ -125,12 +135,16 @@ class StreamFailureIT {
 
     /** Fails the writes of stream files, but not those of the log or the catalog. */
     private Path withFullDisk(AtomicBoolean full) {
-        return InterceptingFileSystem.path(temporary.resolve("node"), change -> {
-            if (full.get() && change instanceof Change.Write && change.path().toString().contains("collections")) {
-                throw new IOException("No space left on device");
-            }
-            return true;
-        });
+        return InterceptingFileSystem.path(
+                temporary.resolve("node"),
+                change -> {
+                    if (full.get()
+                            && change instanceof Change.Write
+                            && change.path().toString().contains("collections")) {
+                        throw new IOException("No space left on device");
+                    }
+                    return true;
+                });
     }
 
     @Test
@@ -164,9 +178,18 @@ class StreamFailureIT {
             full.set(true);
             String line = "x".repeat(20_000);
             node.append(9, Long.MAX_VALUE, "main", line);
-            AppendEvents skipped = TestStreams.entry(9, 1000).addStreams(TestStreams.batch("main", List.of("skipped"))).build();
+            AppendEvents skipped =
+                    TestStreams.entry(9, 1000)
+                            .addStreams(TestStreams.batch("main", List.of("skipped")))
+                            .build();
 
-            assertThatThrownBy(() -> node.submit(skipped)).cause().isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(LynseError.OutcomeUnknown.class));
+            assertThatThrownBy(() -> node.submit(skipped))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            LynseException.class,
+                            failure ->
+                                    assertThat(failure.error())
+                                            .isInstanceOf(LynseError.OutcomeUnknown.class));
 
             assertUnavailable(() -> node.events("main"));
             assertThat(node.replica().corruptCollections()).isEmpty();

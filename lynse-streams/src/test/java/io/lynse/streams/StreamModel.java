@@ -1,10 +1,14 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ExpireBlocks;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +17,6 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-
-import com.google.protobuf.MessageLite;
 
 /** Generates random entries, and computes their effect in the simplest possible way. */
 final class StreamModel {
@@ -42,20 +44,33 @@ final class StreamModel {
         now += random.nextLong(2 * HOUR);
         if (random.nextInt(12) == 0) {
             long before = now - random.nextLong(40 * HOUR);
-            streams.values().forEach(blocks -> blocks.removeIf(block -> block.lastArrival < before));
+            streams.values()
+                    .forEach(blocks -> blocks.removeIf(block -> block.lastArrival < before));
             return ExpireBlocks.newBuilder().setArrivedBeforeMillis(before).build();
         }
         long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
         long bytesMax = random.nextInt(6) == 0 ? 300 : 100_000;
         for (List<ModelBlock> blocks : streams.values()) {
-            for (ModelBlock block : blocks) block.sealed |= arrival - block.firstArrival >= 24 * HOUR;
+            for (ModelBlock block : blocks)
+                block.sealed |= arrival - block.firstArrival >= 24 * HOUR;
         }
         AppendEvents.Builder entry = TestStreams.entry(arrival, bytesMax);
         for (int batches = 1 + random.nextInt(3); batches > 0; batches--) {
             String stream = "s" + Math.min(random.nextInt(4), random.nextInt(4));
-            List<String> lines = IntStream.range(0, 1 + random.nextInt(12)).mapToObj(_ -> "line " + random.nextLong() + "x".repeat(random.nextInt(60))).toList();
+            List<String> lines =
+                    IntStream.range(0, 1 + random.nextInt(12))
+                            .mapToObj(
+                                    _ ->
+                                            "line "
+                                                    + random.nextLong()
+                                                    + "x".repeat(random.nextInt(60)))
+                            .toList();
             entry.addStreams(TestStreams.batch(stream, lines));
-            append(streams.computeIfAbsent(stream, _ -> new ArrayList<>()), lines, arrival, bytesMax);
+            append(
+                    streams.computeIfAbsent(stream, _ -> new ArrayList<>()),
+                    lines,
+                    arrival,
+                    bytesMax);
         }
         return entry.build();
     }
@@ -81,14 +96,18 @@ final class StreamModel {
     void verify(TestStreams actual) {
         try (EventSnapshot snapshot = actual.dataset().snapshot()) {
             assertThat(snapshot.lastSequence()).isEqualTo(sequence);
-            assertThat(snapshot.streams()).extracting(StreamSummary::name).containsExactlyElementsOf(streams.keySet());
+            assertThat(snapshot.streams())
+                    .extracting(StreamSummary::name)
+                    .containsExactlyElementsOf(streams.keySet());
             for (StreamSummary summary : snapshot.streams()) {
                 List<ModelBlock> blocks = Objects.requireNonNull(streams.get(summary.name()));
-                List<String> events = blocks.stream().flatMap(block -> block.events.stream()).toList();
+                List<String> events =
+                        blocks.stream().flatMap(block -> block.events.stream()).toList();
                 assertThat(TestStreams.events(snapshot, summary.name())).isEqualTo(events);
                 assertThat(summary.events()).isEqualTo(events.size());
                 assertThat(summary.blocks()).isEqualTo(blocks.size());
-                assertThat(summary.rawBytes()).isEqualTo(blocks.stream().mapToLong(block -> block.bytes).sum());
+                assertThat(summary.rawBytes())
+                        .isEqualTo(blocks.stream().mapToLong(block -> block.bytes).sum());
             }
         }
         assertThat(actual.replica().corruptCollections()).isEmpty();

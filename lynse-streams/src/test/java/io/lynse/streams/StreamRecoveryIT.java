@@ -1,13 +1,22 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.lynse.storage.apply.CommitRule;
+
+import com.google.protobuf.MessageLite;
+
 import io.lynse.query.source.EventSnapshot;
+import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.testkit.disk.PowerFailureDisk;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,12 +27,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-
-import com.google.protobuf.MessageLite;
 
 /**
  * Random entries against a model, with restarts, power failures, copies and snapshots. Every
@@ -70,7 +73,8 @@ class StreamRecoveryIT {
     void powerFailuresLoseAndRepeatNothing(long seed) throws IOException {
         var random = new Random(seed);
         var model = new StreamModel(new Random(seed));
-        var disk = new PowerFailureDisk(Files.createDirectory(temporary.resolve("trash")), _ -> true);
+        var disk =
+                new PowerFailureDisk(Files.createDirectory(temporary.resolve("trash")), _ -> true);
         Path directory = InterceptingFileSystem.path(temporary.resolve("node"), disk);
         MessageLite unacknowledged = null;
         for (int start = 0; start < 10; start++) {
@@ -100,7 +104,10 @@ class StreamRecoveryIT {
 
     private static boolean isCommitStep(Change change) {
         String name = change.path().getFileName().toString();
-        return name.startsWith("manifest") || name.startsWith("catalog") || change instanceof Change.Delete || change instanceof Change.SyncDirectory;
+        return name.startsWith("manifest")
+                || name.startsWith("catalog")
+                || change instanceof Change.Delete
+                || change instanceof Change.SyncDirectory;
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -121,10 +128,12 @@ class StreamRecoveryIT {
                 later.add(model.next());
                 node.submit(later.getLast());
                 // A lease takes a checkpoint without replacing the pin.
-                if (random.nextInt(4) == 0) node.replica().leaseSnapshot(node.replica().nodeId()).close();
+                if (random.nextInt(4) == 0)
+                    node.replica().leaseSnapshot(node.replica().nodeId()).close();
                 copyIfExists(file, target.resolve(source.relativize(file)));
             }
-            for (Path manifest : node.files("manifest_")) copyIfExists(manifest, target.resolve(source.relativize(manifest)));
+            for (Path manifest : node.files("manifest_"))
+                copyIfExists(manifest, target.resolve(source.relativize(manifest)));
             try (var copy = new TestStreams(target, TestStreams.SMALL)) {
                 int contained = Math.toIntExact(copy.replica().appliedLsn().value() - pinnedLsn);
                 assertThat(contained).isNotNegative();
@@ -146,7 +155,8 @@ class StreamRecoveryIT {
                 node.pinCheckpoint();
                 List<Path> files = listWhileChanging(source);
                 node.append("main", line);
-                if (listWhileChanging(source.resolve("log")).stream().allMatch(files::contains)) continue;
+                if (listWhileChanging(source.resolve("log")).stream().allMatch(files::contains))
+                    continue;
                 node.replica().leaseSnapshot(node.replica().nodeId()).close(); // trims the log
                 Path copied = target.resolve("round-" + round);
                 for (Path file : files) copyIfExists(file, copied.resolve(source.relativize(file)));

@@ -1,7 +1,11 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+
 import io.lynse.model.cluster.Epoch;
 import io.lynse.query.event.EventBatchWriter;
 import io.lynse.query.event.FieldType;
@@ -20,6 +24,7 @@ import io.lynse.storage.disk.Watermarks;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
+import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.log.RetentionLimits;
 import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.IncomingFiles;
@@ -30,6 +35,9 @@ import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
 import io.lynse.wire.v1.StreamBatch;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,12 +49,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-
-import static org.awaitility.Awaitility.await;
-
-import com.google.protobuf.MessageLite;
-import io.lynse.storage.log.LogSettings;
 
 /** A replica that has only log streams, with small segments and a disk whose free space is set. */
 final class TestStreams implements AutoCloseable {
@@ -70,19 +72,30 @@ final class TestStreams implements AutoCloseable {
     /** Returns the replica, and opens it if it is not open. */
     LocalReplica replica() {
         if (replica != null) return replica;
-        var space = new DiskSpace() {
-            @Override
-            public long freeBytes() {
-                return freeBytes.get();
-            }
+        var space =
+                new DiskSpace() {
+                    @Override
+                    public long freeBytes() {
+                        return freeBytes.get();
+                    }
 
-            @Override
-            public long totalBytes() {
-                return PLENTY;
-            }
-        };
+                    @Override
+                    public long totalBytes() {
+                        return PLENTY;
+                    }
+                };
         var log = new LogSettings(32 << 10, 8 << 10, 1 << 20, Duration.ofMillis(20));
-        var settings = new StorageSettings(directory, log, RetentionLimits.DEFAULT, 64 << 20, Duration.ofMinutes(1), Duration.ofDays(1), Long.MAX_VALUE, space, new Watermarks(2 << 20, 1 << 20));
+        var settings =
+                new StorageSettings(
+                        directory,
+                        log,
+                        RetentionLimits.DEFAULT,
+                        64 << 20,
+                        Duration.ofMinutes(1),
+                        Duration.ofDays(1),
+                        Long.MAX_VALUE,
+                        space,
+                        new Watermarks(2 << 20, 1 << 20));
         replica = LocalReplica.open(settings, new StreamFormat(resources), storage);
         return replica;
     }
@@ -94,17 +107,28 @@ final class TestStreams implements AutoCloseable {
     static StreamBatch batch(String stream, List<String> lines) {
         var writer = new EventBatchWriter();
         for (String line : lines) {
-            writer.add(new LogEvent().reset(line).setTime(line.length()).set("host", FieldType.STRING, "web"));
+            writer.add(
+                    new LogEvent()
+                            .reset(line)
+                            .setTime(line.length())
+                            .set("host", FieldType.STRING, "web"));
         }
-        return StreamBatch.newBuilder().setStream(stream).setEvents(ByteString.copyFrom(writer.toBytes())).build();
+        return StreamBatch.newBuilder()
+                .setStream(stream)
+                .setEvents(ByteString.copyFrom(writer.toBytes()))
+                .build();
     }
 
     static AppendEvents.Builder entry(long arrivalMillis, long blockBytesMax) {
-        return AppendEvents.newBuilder().setWriteId(new WriteId(1, WRITE_IDS.incrementAndGet()).toBytes()).setArrivalMillis(arrivalMillis).setBlockBytesMax(blockBytesMax);
+        return AppendEvents.newBuilder()
+                .setWriteId(new WriteId(1, WRITE_IDS.incrementAndGet()).toBytes())
+                .setArrivalMillis(arrivalMillis)
+                .setBlockBytesMax(blockBytesMax);
     }
 
     static ParsedEntry parse(MessageLite message) {
-        EntryType type = message instanceof AppendEvents ? EntryType.APPEND_EVENTS : EntryType.EXPIRE_BLOCKS;
+        EntryType type =
+                message instanceof AppendEvents ? EntryType.APPEND_EVENTS : EntryType.EXPIRE_BLOCKS;
         return StreamEntries.parse(type.getNumber(), 1, ByteBuffer.wrap(message.toByteArray()));
     }
 
@@ -117,7 +141,12 @@ final class TestStreams implements AutoCloseable {
     }
 
     void append(long arrivalMillis, long blockBytesMax, String stream, String... lines) {
-        assertThat(submit(entry(arrivalMillis, blockBytesMax).addStreams(batch(stream, List.of(lines))).build())).isEqualTo(new ApplyResult.EventsAppended(lines.length));
+        assertThat(
+                        submit(
+                                entry(arrivalMillis, blockBytesMax)
+                                        .addStreams(batch(stream, List.of(lines)))
+                                        .build()))
+                .isEqualTo(new ApplyResult.EventsAppended(lines.length));
     }
 
     void expire(long beforeMillis) {
@@ -136,7 +165,8 @@ final class TestStreams implements AutoCloseable {
         var events = new ArrayList<String>();
         for (EventChunk chunk : chunks) {
             ChunkReader reader = chunk.open();
-            for (int row = 0; row < chunk.size(); row++) events.add(reader.sequence(row) + " " + reader.raw(row));
+            for (int row = 0; row < chunk.size(); row++)
+                events.add(reader.sequence(row) + " " + reader.raw(row));
         }
         return events;
     }
@@ -161,10 +191,13 @@ final class TestStreams implements AutoCloseable {
 
     /** Returns the files of the streams whose names contain the text. */
     List<Path> files(String text) throws IOException {
-        Path streams = directory.resolve("collections").resolve(StoredCollection.RESERVED_ID.toString());
+        Path streams =
+                directory.resolve("collections").resolve(StoredCollection.RESERVED_ID.toString());
         if (!Files.isDirectory(streams)) return List.of();
         try (Stream<Path> files = Files.list(streams)) {
-            return files.filter(file -> file.getFileName().toString().contains(text)).sorted().toList();
+            return files.filter(file -> file.getFileName().toString().contains(text))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -179,7 +212,8 @@ final class TestStreams implements AutoCloseable {
             for (IncomingFiles.MissingRange range : receiver.missing()) {
                 ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(range.bytes()));
                 lease.read(range.file(), range.from(), bytes);
-                assertThat(receiver.append(range.file(), range.from(), bytes.flip())).isNotEqualTo(IncomingFiles.AppendResult.CORRUPT);
+                assertThat(receiver.append(range.file(), range.from(), bytes.flip()))
+                        .isNotEqualTo(IncomingFiles.AppendResult.CORRUPT);
             }
             assertThat(receiver.verify(() -> false)).isNotNull();
             replica().install(receiver);
@@ -195,7 +229,8 @@ final class TestStreams implements AutoCloseable {
 
     @Override
     public void close() {
-        try (storage; resources) {
+        try (storage;
+                resources) {
             stop();
         }
     }

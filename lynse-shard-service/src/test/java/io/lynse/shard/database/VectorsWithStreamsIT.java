@@ -44,7 +44,8 @@ class VectorsWithStreamsIT {
     private static final int CATALOG_VERSION_OFFSET = 8;
 
     @TempDir Path directory;
-    private final StreamResources resources = new StreamResources(StreamSettings.defaults(Compression.LZ4));
+    private final StreamResources resources =
+            new StreamResources(StreamSettings.defaults(Compression.LZ4));
 
     @AfterEach
     void closeResources() {
@@ -55,7 +56,10 @@ class VectorsWithStreamsIT {
     void aDirectoryWithoutStreamsKeepsItsFormat() throws IOException {
         try (Engine engine = open()) {
             create(engine, "vectors", 1);
-            submit(engine, EntryType.EXPIRE_BLOCKS, ExpireBlocks.newBuilder().setArrivedBeforeMillis(5).build());
+            submit(
+                    engine,
+                    EntryType.EXPIRE_BLOCKS,
+                    ExpireBlocks.newBuilder().setArrivedBeforeMillis(5).build());
         }
 
         assertThat(catalogVersion()).isEqualTo(1);
@@ -73,12 +77,15 @@ class VectorsWithStreamsIT {
         }
 
         assertThat(catalogVersion()).isEqualTo(2);
-        assertThatThrownBy(() -> Engine.open(EngineSettings.of(directory))).isInstanceOf(StorageOpenException.class);
-        try (Engine engine = open(); EventSnapshot snapshot = streams(engine).snapshot()) {
+        assertThatThrownBy(() -> Engine.open(EngineSettings.of(directory)))
+                .isInstanceOf(StorageOpenException.class);
+        try (Engine engine = open();
+                EventSnapshot snapshot = streams(engine).snapshot()) {
             assertThat(snapshot.chunks("main", 0, 0, 0).getFirst().open().raw(0)).isEqualTo("line");
             assertThat(engine.catalog().collections()).hasSize(1);
             assertThat(engine.largestCollectionId()).isEqualTo(1);
-            assertThat(create(engine, "reserved", Long.MAX_VALUE)).isInstanceOf(ApplyResult.Rejected.class);
+            assertThat(create(engine, "reserved", Long.MAX_VALUE))
+                    .isInstanceOf(ApplyResult.Rejected.class);
         }
     }
 
@@ -94,7 +101,8 @@ class VectorsWithStreamsIT {
             assertThat(engine.health().corruptCollections()).hasSize(1);
             create(engine, "vectors", 1);
             engine.checkpoint();
-            assertThat(engine.stats(new CollectionId(1), false).info().name().collection()).isEqualTo("vectors");
+            assertThat(engine.stats(new CollectionId(1), false).info().name().collection())
+                    .isEqualTo("vectors");
         }
     }
 
@@ -110,7 +118,8 @@ class VectorsWithStreamsIT {
             assertThat(engine.health().unavailableCollections()).hasSize(1);
             append(engine);
         }
-        try (Engine engine = open(); EventSnapshot snapshot = streams(engine).snapshot()) {
+        try (Engine engine = open();
+                EventSnapshot snapshot = streams(engine).snapshot()) {
             assertThat(snapshot.streams().getFirst().events()).isEqualTo(2);
         }
     }
@@ -132,21 +141,45 @@ class VectorsWithStreamsIT {
     }
 
     private static ApplyResult.Result create(Engine engine, String name, long id) {
-        submit(engine, EntryType.CREATE_DATABASE, CreateDatabase.newBuilder().setDatabase("db").build());
-        return submit(engine, EntryType.CREATE_COLLECTION, CreateCollection.newBuilder().setDatabase("db").setCollection(name).setCollectionId(id).setDimension(2).setElementType(ElementType.FLOAT32).build());
+        submit(
+                engine,
+                EntryType.CREATE_DATABASE,
+                CreateDatabase.newBuilder().setDatabase("db").build());
+        return submit(
+                engine,
+                EntryType.CREATE_COLLECTION,
+                CreateCollection.newBuilder()
+                        .setDatabase("db")
+                        .setCollection(name)
+                        .setCollectionId(id)
+                        .setDimension(2)
+                        .setElementType(ElementType.FLOAT32)
+                        .build());
     }
 
     private static void append(Engine engine) {
-        byte[] events = new EventBatchWriter().add(new LogEvent().reset("line").setTime(0)).toBytes();
-        var batch = StreamBatch.newBuilder().setStream("main").setEvents(ByteString.copyFrom(events));
-        assertThat(submit(engine, EntryType.APPEND_EVENTS, AppendEvents.newBuilder().setBlockBytesMax(100).addStreams(batch).build())).isEqualTo(new ApplyResult.EventsAppended(1));
+        byte[] events =
+                new EventBatchWriter().add(new LogEvent().reset("line").setTime(0)).toBytes();
+        var batch =
+                StreamBatch.newBuilder().setStream("main").setEvents(ByteString.copyFrom(events));
+        assertThat(
+                        submit(
+                                engine,
+                                EntryType.APPEND_EVENTS,
+                                AppendEvents.newBuilder()
+                                        .setBlockBytesMax(100)
+                                        .addStreams(batch)
+                                        .build()))
+                .isEqualTo(new ApplyResult.EventsAppended(1));
     }
 
     private static ApplyResult.Result submit(Engine engine, EntryType type, MessageLite message) {
         ByteBuffer payload = ByteBuffer.wrap(message.toByteArray());
-        var applied = StreamEntries.supports(type.getNumber(), 1)
-                ? engine.submit(new Epoch(1), StreamEntries.parse(type.getNumber(), 1, payload))
-                : engine.submit(new Epoch(1), type.getNumber(), 1, payload);
+        var applied =
+                StreamEntries.supports(type.getNumber(), 1)
+                        ? engine.submit(
+                                new Epoch(1), StreamEntries.parse(type.getNumber(), 1, payload))
+                        : engine.submit(new Epoch(1), type.getNumber(), 1, payload);
         return applied.join().result();
     }
 }

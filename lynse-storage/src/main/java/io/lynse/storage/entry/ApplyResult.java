@@ -41,7 +41,9 @@ public record ApplyResult(Lsn lsn, Result result) {
     public record CollectionChanged(CollectionInfo info) implements Result {}
 
     /**
-     * @param events the number of events that were added to log streams
+     * Events were added to log streams.
+     *
+     * @param events the number of events
      */
     public record EventsAppended(long events) implements Result {}
 

@@ -214,6 +214,8 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /**
+     * Returns the current state, which the caller must close.
+     *
      * @throws LynseException Unavailable if the table is closed
      */
     public synchronized StreamSnapshot snapshot() {

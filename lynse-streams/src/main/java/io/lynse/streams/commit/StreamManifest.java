@@ -47,6 +47,8 @@ public record StreamManifest(
             List<ListedSegment> segments) {}
 
     /**
+     * A segment file.
+     *
      * @param id a random number, so that a file name never refers to different contents, even after
      *     a snapshot replaces the directory
      */

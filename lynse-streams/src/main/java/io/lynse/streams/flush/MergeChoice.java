@@ -19,6 +19,8 @@ record MergeChoice(int from, int to) {
     static final int RUN_MAX = 4 * FACTOR;
 
     /**
+     * Chooses the next merge of a block.
+     *
      * @param sizes the size of each segment, in order
      * @param smallBytes segments of this size or more are never merged
      * @param isFinal whether the block is sealed and flushed

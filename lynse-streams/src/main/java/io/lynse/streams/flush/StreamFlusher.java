@@ -39,6 +39,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     private static final long IDLE_FLUSH_BYTES = 1 << 20;
 
     /**
+     * The reactions to a flush.
+     *
      * @param onFlushed runs after a segment is added
      * @param onFailure receives failures other than a full disk
      */

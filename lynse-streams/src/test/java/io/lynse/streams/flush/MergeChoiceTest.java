@@ -1,10 +1,12 @@
 package io.lynse.streams.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
 
 class MergeChoiceTest {
 
@@ -12,12 +14,14 @@ class MergeChoiceTest {
     void mergesEightSmallSegmentsOfSimilarSize() {
         assertThat(MergeChoice.choose(new long[] {1, 1, 1, 1, 1, 1, 1}, 100, false)).isNull();
         assertThat(MergeChoice.choose(new long[] {50, 1, 1, 1, 1, 1, 1, 1}, 100, false)).isNull();
-        assertThat(MergeChoice.choose(new long[] {50, 1, 1, 1, 1, 1, 1, 1, 1, 100}, 100, false)).isEqualTo(new MergeChoice(1, 9));
+        assertThat(MergeChoice.choose(new long[] {50, 1, 1, 1, 1, 1, 1, 1, 1, 100}, 100, false))
+                .isEqualTo(new MergeChoice(1, 9));
     }
 
     @Test
     void mergesAnyAdjacentSmallSegmentsOfAFinalBlock() {
-        assertThat(MergeChoice.choose(new long[] {50, 1, 100, 1}, 100, true)).isEqualTo(new MergeChoice(0, 2));
+        assertThat(MergeChoice.choose(new long[] {50, 1, 100, 1}, 100, true))
+                .isEqualTo(new MergeChoice(0, 2));
         assertThat(MergeChoice.choose(new long[] {1, 100, 1}, 100, true)).isNull();
     }
 
@@ -41,6 +45,7 @@ class MergeChoiceTest {
     }
 
     private static @Nullable MergeChoice choose(List<Long> sizes) {
-        return MergeChoice.choose(sizes.stream().mapToLong(Long::longValue).toArray(), Long.MAX_VALUE, false);
+        return MergeChoice.choose(
+                sizes.stream().mapToLong(Long::longValue).toArray(), Long.MAX_VALUE, false);
     }
 }
