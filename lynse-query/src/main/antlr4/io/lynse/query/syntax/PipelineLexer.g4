@@ -62,6 +62,7 @@ mode ARGUMENTS;
 AS : 'as' ;
 BY : 'by' ;
 SPAN_OPTION : 'span' BLANK* '=' ;
+ALIGN_OPTION : 'aligntime' BLANK* '=' ;
 FIELD_OPTION : 'field' BLANK* '=' ;
 VALUE_OPTION : 'value' BLANK* '=' -> pushMode(OPTION_VALUE) ;
 EVAL_OPEN : 'eval' BLANK* '(' -> pushMode(EXPRESSION) ;

@@ -11,7 +11,7 @@ command
     | WHERE expression                                          # whereCommand
     | EVAL assignment (COMMA assignment)*                       # evalCommand
     | STATS aggregates groups?                                  # statsCommand
-    | TIMECHART span aggregates groups?                         # timechartCommand
+    | TIMECHART span (ALIGN_OPTION STRING)? aggregates groups?  # timechartCommand
     | BIN field span alias?                                     # binCommand
     | (TOP | RARE) INTEGER? field groups?                       # topCommand
     | SORT sortKey (COMMA sortKey)*                             # sortCommand

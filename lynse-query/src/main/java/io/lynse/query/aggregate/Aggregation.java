@@ -10,6 +10,7 @@ import io.lynse.query.syntax.Stage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -34,6 +35,7 @@ public final class Aggregation {
 
     private final List<String> keys;
     private final long spanNanos;
+    private final long offsetNanos;
     private final Stage.@Nullable Top top;
     private final List<AggregateCall> calls;
     private final List<Input> inputs = new ArrayList<>();
@@ -41,9 +43,10 @@ public final class Aggregation {
     private final boolean needsTime;
 
     private Aggregation(
-            List<String> keys, long spanNanos, Stage.@Nullable Top top, List<AggregateCall> calls) {
+            List<String> keys, Stage.@Nullable Timechart chart, Stage.@Nullable Top top, List<AggregateCall> calls) {
         this.keys = keys;
-        this.spanNanos = spanNanos;
+        spanNanos = chart == null ? 0 : chart.spanNanos();
+        offsetNanos = chart == null ? 0 : chart.offsetNanos();
         this.top = top;
         this.calls = calls;
         inputOfCall = new int[calls.size()];
@@ -72,15 +75,15 @@ public final class Aggregation {
     /** Returns null if the stage does not aggregate. */
     public static @Nullable Aggregation of(Stage stage) {
         return switch (stage) {
-            case Stage.Stats stats -> new Aggregation(stats.by(), 0, null, stats.aggregates());
+            case Stage.Stats stats -> new Aggregation(stats.by(), null, null, stats.aggregates());
             case Stage.Timechart chart ->
                     new Aggregation(
                             concat(List.of(LogEvent.TIME), chart.by()),
-                            chart.spanNanos(),
+chart,
                             null,
                             chart.aggregates());
             case Stage.Top top ->
-                    new Aggregation(concat(top.by(), List.of(top.field())), 0, top, List.of());
+                    new Aggregation(concat(top.by(), List.of(top.field())), null, top, List.of());
             default -> null;
         };
     }
@@ -116,7 +119,7 @@ public final class Aggregation {
         List<@Nullable Object> values = new ArrayList<>(keys.size());
         for (String key : keys) values.add(row.get(key));
         if (isTimechart()) {
-            values.set(0, Values.bin(Values.time(values.getFirst()), spanNanos));
+            values.set(0, bucketStart(Values.time(values.getFirst())));
             if (values.getFirst() == null) return null;
         }
         return top != null && values.getLast() == null ? null : values;
@@ -126,8 +129,17 @@ public final class Aggregation {
         return keys;
     }
 
-    long spanNanos() {
-        return spanNanos;
+    private @Nullable Instant bucketStart(@Nullable Instant time) {
+        return time != null && Values.bin(time.minusNanos(offsetNanos), spanNanos) instanceof Instant start
+                ? start.plusNanos(offsetNanos)
+                : null;
+    }
+
+    /** Returns the number of a time's bucket. Consecutive buckets have consecutive numbers. */
+    long bucket(long timeNanos) {
+        // Subtracting the offset from the time could overflow.
+        long aligned = Math.floorDiv(timeNanos, spanNanos);
+        return timeNanos - aligned * spanNanos < offsetNanos ? aligned - 1 : aligned;
     }
 
     Stage.@Nullable Top top() {

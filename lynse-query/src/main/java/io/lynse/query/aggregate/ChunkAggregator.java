@@ -124,7 +124,7 @@ public final class ChunkAggregator {
     }
 
     private long bucket(long timeNanos) {
-        return Math.floorDiv(timeNanos, aggregation.spanNanos());
+        return aggregation.bucket(timeNanos);
     }
 
     /** Supplies the converted argument of one accumulator for the current row. */

@@ -116,8 +116,11 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
     public Stage visitTimechartCommand(TimechartCommandContext command) {
         List<String> by = groups(command.groups());
         List<String> keys = Stream.concat(Stream.of(LogEvent.TIME), by.stream()).toList();
+        long spanNanos = Tokens.durationNanos(command.span().getStop());
+        TerminalNode alignTime = command.STRING();
         return new Stage.Timechart(
-                Tokens.durationNanos(command.span().getStop()),
+                spanNanos,
+                alignTime == null ? 0 : Math.floorMod(Tokens.timeNanos(alignTime.getSymbol()), spanNanos),
                 aggregates(command.aggregates(), keys),
                 by);
     }

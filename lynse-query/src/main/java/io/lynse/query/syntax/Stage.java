@@ -54,8 +54,12 @@ public sealed interface Stage {
     /** The names of the group keys and of the aggregates are all different. */
     record Stats(List<AggregateCall> aggregates, List<String> by) implements Stage {}
 
-    /** The group keys and the aggregates have different names, and none is {@code _time}. */
-    record Timechart(long spanNanos, List<AggregateCall> aggregates, List<String> by)
+    /**
+     * The group keys and the aggregates have different names, and none is {@code _time}.
+     *
+     * @param offsetNanos how long after a multiple of the span each bucket starts; less than the span
+     */
+    record Timechart(long spanNanos, long offsetNanos, List<AggregateCall> aggregates, List<String> by)
             implements Stage {}
 
     record Top(boolean rare, int count, String field, List<String> by) implements Stage {}

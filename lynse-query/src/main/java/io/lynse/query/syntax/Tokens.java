@@ -3,6 +3,10 @@ package io.lynse.query.syntax;
 import org.antlr.v4.runtime.Token;
 
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +39,18 @@ final class Tokens {
         if (name.isEmpty())
             throw SyntaxErrors.invalid(token, "the field name is empty", "Name a field.");
         return name;
+    }
+
+    /** Converts a quoted RFC 3339 time to nanoseconds since the epoch. */
+    static long timeNanos(Token token) {
+        try {
+            return Duration.between(Instant.EPOCH, OffsetDateTime.parse(text(token))).toNanos();
+        } catch (DateTimeParseException | ArithmeticException invalid) {
+            throw SyntaxErrors.invalid(
+                    token,
+                    SyntaxErrors.quote(text(token)) + " is not a time in the years 1678 to 2261",
+                    "Write the time as \"2025-01-15T08:00:00Z\".");
+        }
     }
 
     static String lowerCase(Token token) {
