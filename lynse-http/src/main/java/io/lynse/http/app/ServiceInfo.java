@@ -1,6 +1,7 @@
 package io.lynse.http.app;
 
 import io.lynse.http.shipper.ClusterIdentity;
+import io.lynse.http.logs.ServiceHealth;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  * Supplies the responses for the paths that need no API key. A shard node returns plain objects,
  * and a coordinator wraps them in an envelope.
  */
-public interface ServiceInfo {
+public interface ServiceInfo extends ServiceHealth {
 
     /** Returns the body of {@code GET /}. */
     Map<String, Object> root();
@@ -24,6 +25,7 @@ public interface ServiceInfo {
     Map<String, Object> health();
 
     /** Returns whether {@code GET /health} reports a problem. Must not contact a peer. */
+    @Override
     default boolean isDegraded() {
         return !readiness().ready();
     }
