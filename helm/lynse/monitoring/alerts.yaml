@@ -237,3 +237,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} rejected {{ $value | humanize }} requests in 5 minutes for lack of {{ $labels.kind }} memory"
           description: "Clients received HTTP 429. Reduce the size or concurrency of requests, or add memory. See docs/reference/limits.md."
+  - name: lynse-logs
+    rules:
+      - alert: LynseLogQueriesRejected
+        expr: sum by (release, job, instance) (increase(lynse_query_requests_total{outcome="rejected",release=~".*"}[5m])) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejected {{ $value | humanize }} log queries in 5 minutes"
+          description: "Clients received HTTP 429, because the node was at its limit of concurrent queries or of query memory."
+      - alert: LynseLogQueriesIncomplete
+        expr: sum by (release, job, instance) (increase(lynse_query_requests_total{outcome=~"partial|unavailable|timeout",release=~".*"}[5m])) > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanize }} log queries on {{ $labels.instance }} failed or were partial in 5 minutes"
+          description: "A shard group could not be read, or the queries timed out. The outcome label of the metric shows which."
+      - alert: LynseLogEventsRefused
+        expr: sum by (release, job, instance) (increase(lynse_logs_ingest_failed_events_total{release=~".*"}[5m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refused {{ $value | humanize }} log events in 5 minutes"
+          description: "The other events of these requests were stored, so a shipper may not report the loss. Typical causes: a line over 1 MiB, or an invalid item."

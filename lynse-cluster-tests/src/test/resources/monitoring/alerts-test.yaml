@@ -373,3 +373,39 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing", node_id="stuck", severity="warning"}', value: 1}
       - {eval_time: 19m, expr: 'ALERTS{alertname="LynseDrainStuck", alertstate="firing"}'}
+  - name: LynseLogQueriesRejected
+    interval: 1m
+    input_series:
+      - {series: 'lynse_query_requests_total{outcome="rejected",job="lynse-coordinator",instance="a"}', values: '0x5 10+10x4 50x15'}
+      - {series: 'lynse_query_requests_total{outcome="ok",job="lynse-coordinator",instance="b"}', values: '0+100x25'}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'ALERTS{alertname="LynseLogQueriesRejected", alertstate="firing"}'}
+      - eval_time: 9m
+        expr: 'ALERTS{alertname="LynseLogQueriesRejected", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseLogQueriesRejected", alertstate="firing", instance="a", job="lynse-coordinator", severity="warning"}', value: 1}
+      - {eval_time: 20m, expr: 'ALERTS{alertname="LynseLogQueriesRejected", alertstate="firing"}'}
+  - name: LynseLogQueriesIncomplete
+    interval: 1m
+    input_series:
+      - {series: 'lynse_query_requests_total{outcome="partial",job="lynse-coordinator",instance="a"}', values: '0x5 10+10x4 50x15'}
+      - {series: 'lynse_query_requests_total{outcome="invalid",job="lynse-coordinator",instance="b"}', values: '0+100x25'}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'ALERTS{alertname="LynseLogQueriesIncomplete", alertstate="firing"}'}
+      - eval_time: 9m
+        expr: 'ALERTS{alertname="LynseLogQueriesIncomplete", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseLogQueriesIncomplete", alertstate="firing", instance="a", job="lynse-coordinator", severity="warning"}', value: 1}
+      - {eval_time: 20m, expr: 'ALERTS{alertname="LynseLogQueriesIncomplete", alertstate="firing"}'}
+  - name: LynseLogEventsRefused
+    interval: 1m
+    input_series:
+      - {series: 'lynse_logs_ingest_failed_events_total{protocol="raw",job="lynse-coordinator",instance="a"}', values: '0x5 10+10x4 50x15'}
+      - {series: 'lynse_logs_ingest_events_total{protocol="raw",job="lynse-coordinator",instance="b"}', values: '0+100x25'}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing"}'}
+      - eval_time: 9m
+        expr: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing", instance="a", job="lynse-coordinator", severity="warning"}', value: 1}
+      - {eval_time: 20m, expr: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing"}'}

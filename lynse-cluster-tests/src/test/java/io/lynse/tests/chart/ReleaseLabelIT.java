@@ -115,7 +115,7 @@ class ReleaseLabelIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cluster.json", "coordinator.json", "shard.json"})
+    @ValueSource(strings = {"cluster.json", "coordinator.json", "logs.json", "shard.json"})
     void everyDashboardQuerySelectsOneRelease(String file) throws IOException {
         JsonNode dashboard =
                 new ObjectMapper().readTree(Files.readString(MONITORING.resolve(file)));

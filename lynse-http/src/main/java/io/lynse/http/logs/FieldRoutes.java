@@ -56,7 +56,8 @@ final class FieldRoutes {
 
     private List<Map<String, Object>> fields(Deadline deadline) {
         Map<String, List<FieldSummary>> stored =
-                queries.fields(deadline).stream().collect(Collectors.groupingBy(FieldSummary::name));
+                queries.fields(deadline).stream()
+                        .collect(Collectors.groupingBy(FieldSummary::name));
         long events = StreamTotals.of(queries.streams(deadline)).events();
         if (events == 0) return List.of();
         var fields = new TreeMap<String, Map<String, Object>>();
@@ -66,7 +67,8 @@ final class FieldRoutes {
                     fields.put(name, field(name, typeName(summaries), count, events));
                 });
         fields.put(LogEvent.TIME, field(LogEvent.TIME, "datetime", events, events));
-        for (String name : List.of(LogEvent.RAW, LogEvent.INDEX, LogEvent.SOURCE, LogEvent.SOURCE_TYPE)) {
+        for (String name :
+                List.of(LogEvent.RAW, LogEvent.INDEX, LogEvent.SOURCE, LogEvent.SOURCE_TYPE)) {
             fields.put(name, field(name, "string", events, events));
         }
         return List.copyOf(fields.values());
@@ -84,7 +86,8 @@ final class FieldRoutes {
 
     /** Returns the narrowest type that can represent all values of a field. */
     private static String typeName(List<FieldSummary> summaries) {
-        Set<FieldType> types = summaries.stream().map(FieldSummary::type).collect(Collectors.toSet());
+        Set<FieldType> types =
+                summaries.stream().map(FieldSummary::type).collect(Collectors.toSet());
         if (types.equals(Set.of(FieldType.BOOLEAN))) return "bool";
         if (types.equals(Set.of(FieldType.LONG))) return "int";
         return Set.of(FieldType.LONG, FieldType.DOUBLE).containsAll(types) ? "float" : "string";
@@ -99,7 +102,13 @@ final class FieldRoutes {
                 column.equals(name) ? "from *" : "from * | rename " + name + " as " + column;
         LogQuery top = LogQuery.of(source + " | top " + limit + " " + field);
         LogQuery totals =
-                LogQuery.of(source + " | stats count(" + field + ") as total, dc(" + field + ") as unique");
+                LogQuery.of(
+                        source
+                                + " | stats count("
+                                + field
+                                + ") as total, dc("
+                                + field
+                                + ") as unique");
         var buffer = new RowBuffer(BodyFilter.memory(request), "Lower the limit.");
         // The first row has the totals, and the other rows have the values.
         gate.run(

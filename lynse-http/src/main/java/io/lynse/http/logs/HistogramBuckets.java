@@ -21,8 +21,12 @@ record HistogramBuckets(Instant start, Duration interval, int count) {
         Instant start = TimeBound.instant(fromNanos);
         Duration range = Duration.between(start, TimeBound.instant(toNanos));
         if (!range.isPositive()) throw LogErrors.validation("from must be before to");
-        if (range.compareTo(RANGE_MAX) > 0 || fromNanos == Long.MIN_VALUE || toNanos == Long.MAX_VALUE) {
-            throw LogErrors.validation("from and to must be at most 100 years apart, and within the years 1678 to 2261");
+        if (range.compareTo(RANGE_MAX) > 0
+                || fromNanos == Long.MIN_VALUE
+                || toNanos == Long.MAX_VALUE) {
+            throw LogErrors.validation(
+                    "from and to must be at most 100 years apart, and within the years 1678 to"
+                        + " 2261");
         }
         long rangeSeconds = Math.ceilDiv(range.toNanos(), 1_000_000_000L);
         long seconds = Math.ceilDiv(rangeSeconds, requested);

@@ -54,7 +54,9 @@ final class HistogramRoute {
                         + CatalogueText.quoted(parameters.text("index", "*"))
                         + " | timechart span="
                         + buckets.interval().toSeconds()
-                        + "s aligntime=" + CatalogueText.quoted(buckets.start().toString()) + " count as "
+                        + "s aligntime="
+                        + CatalogueText.quoted(buckets.start().toString())
+                        + " count as "
                         + COUNT
                         + (groupBy.isEmpty() ? "" : " by " + CatalogueText.quoted(groupBy));
         var query = new LogQuery(text, from, to, false);

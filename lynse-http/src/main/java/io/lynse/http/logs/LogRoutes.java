@@ -46,20 +46,32 @@ public class LogRoutes {
             ObjectProvider<LogBackend> backends,
             LogQueries queries,
             QueryGate gate,
-            TailRoute tail, LogApiSettings settings, ServiceHealth health) {
+            TailRoute tail,
+            LogApiSettings settings,
+            ServiceHealth health) {
         LogBackend backend = backends.getIfAvailable();
         if (backend == null) return _ -> {};
         var query = new QueryRoutes(queries, gate);
-        var status = new StatusRoutes(queries, gate, settings.retention(), backend::replicationFactor, health::isDegraded);
+        var status =
+                new StatusRoutes(
+                        queries,
+                        gate,
+                        settings.retention(),
+                        backend::replicationFactor,
+                        health::isDegraded);
         var servlets = new LinkedHashMap<String, LogServlet>();
         servlets.put("/api/v1/query", new LogServlet(query::query, GET, POST));
         servlets.put("/api/v1/query/stream", new LogServlet(query::stream, POST));
         servlets.put("/api/v1/query/explain", new LogServlet(query::explain, GET));
         servlets.put("/api/v1/tail", new LogServlet(tail::tail, GET));
-        servlets.put("/api/v1/fields/*", new LogServlet(new FieldRoutes(queries, gate)::serve, GET));
-        servlets.put("/api/v1/histogram", new LogServlet(new HistogramRoute(queries, gate)::histogram, GET));
+        servlets.put(
+                "/api/v1/fields/*", new LogServlet(new FieldRoutes(queries, gate)::serve, GET));
+        servlets.put(
+                "/api/v1/histogram",
+                new LogServlet(new HistogramRoute(queries, gate)::histogram, GET));
         servlets.put("/api/v1/sources", new LogServlet(status::sources, GET));
-        servlets.put("/api/v1/indexes", new LogServlet((_, response) -> status.indexes(response), GET));
+        servlets.put(
+                "/api/v1/indexes", new LogServlet((_, response) -> status.indexes(response), GET));
         servlets.put("/api/v1/stats", new LogServlet(status::stats, GET));
         servlets.put("/api/v1/status", new LogServlet(status::status, GET));
         return context ->

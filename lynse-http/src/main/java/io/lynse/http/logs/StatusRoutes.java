@@ -125,7 +125,8 @@ final class StatusRoutes {
         var buffer =
                 new RowBuffer(
                         BodyFilter.memory(request),
-                        "List the sources with /api/v1/query/stream: from * | stats count by _source");
+                        "List the sources with /api/v1/query/stream: from * | stats count by"
+                            + " _source");
         queries.run(query, 0, Long.MAX_VALUE, buffer, deadline);
         return buffer.rows();
     }

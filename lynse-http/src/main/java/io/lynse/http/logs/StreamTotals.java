@@ -24,7 +24,8 @@ record StreamTotals(
         @Nullable Instant oldestEvent) {
 
     static StreamTotals of(List<ShardStreams> shards) {
-        List<StreamSummary> all = shards.stream().flatMap(shard -> shard.streams().stream()).toList();
+        List<StreamSummary> all =
+                shards.stream().flatMap(shard -> shard.streams().stream()).toList();
         return new StreamTotals(
                 all.stream().map(StreamSummary::name).distinct().sorted().toList(),
                 all.stream().mapToLong(StreamSummary::events).sum(),

@@ -21,7 +21,8 @@ class HistogramBucketsTest {
         "PT0.5S, 60, 1s, 1",
         "P7D, 1, 168h0m0s, 1"
     })
-    void intervalIsRoundedUpToWholeSeconds(Duration range, int requested, String interval, int count) {
+    void intervalIsRoundedUpToWholeSeconds(
+            Duration range, int requested, String interval, int count) {
         HistogramBuckets buckets = HistogramBuckets.of(-7, range.toNanos() - 7, requested);
         assertThat(CatalogueText.goDuration(buckets.interval())).isEqualTo(interval);
         assertThat(buckets.count()).isEqualTo(count);
@@ -31,6 +32,7 @@ class HistogramBucketsTest {
     @ParameterizedTest
     @CsvSource({"5, 5", "6, 5", "-9223372036854775808, 9223372036854775807"})
     void rejectsEmptyAndOpenRanges(long from, long to) {
-        assertThatThrownBy(() -> HistogramBuckets.of(from, to, 60)).isInstanceOf(HttpRejection.class);
+        assertThatThrownBy(() -> HistogramBuckets.of(from, to, 60))
+                .isInstanceOf(HttpRejection.class);
     }
 }

@@ -22,7 +22,8 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
 
     private record StoredChunk(String stream, EventChunk chunk) {}
 
-    private final ShardQueryExecutor executor = new ShardQueryExecutor(ShardQuerySettings.defaults(0));
+    private final ShardQueryExecutor executor =
+            new ShardQueryExecutor(ShardQuerySettings.defaults(0));
     private final List<StoredChunk> chunks = new ArrayList<>();
     private long lastSequence;
 
@@ -72,7 +73,8 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
     @Override
     public synchronized void awaitEventsAfter(long sequence, Deadline deadline) {
         try {
-            while (lastSequence <= sequence && !deadline.passed()) wait(deadline.remainingMillis() + 1);
+            while (lastSequence <= sequence && !deadline.passed())
+                wait(deadline.remainingMillis() + 1);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -91,7 +93,12 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
 
         @Override
         public List<StreamSummary> streams() {
-            return all.stream().map(StoredChunk::stream).distinct().sorted().map(this::summary).toList();
+            return all.stream()
+                    .map(StoredChunk::stream)
+                    .distinct()
+                    .sorted()
+                    .map(this::summary)
+                    .toList();
         }
 
         private StreamSummary summary(String name) {
@@ -103,7 +110,8 @@ final class InMemoryStreams implements LogBackend, QueryShard, EventSource, Auto
         }
 
         @Override
-        public List<EventChunk> chunks(String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
+        public List<EventChunk> chunks(
+                String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
             return all.stream()
                     .filter(stored -> stored.stream().equals(stream))
                     .map(StoredChunk::chunk)

@@ -38,7 +38,13 @@ class LogReadRoutesIT {
 
     private final LogTestServer server =
             new LogTestServer(
-                    Map.of("lynse.logs.max-concurrent-queries", 1, "lynse.logs.retention", "30d", "lynse.http.json-limit", "1MB"));
+                    Map.of(
+                            "lynse.logs.max-concurrent-queries",
+                            1,
+                            "lynse.logs.retention",
+                            "30d",
+                            "lynse.http.json-limit",
+                            "1MB"));
 
     @BeforeAll
     void ingest() {
@@ -49,7 +55,8 @@ class LogReadRoutesIT {
                  {"event":"b","time":1700000010.25,"fields":{"level":"ERROR","n":2.5}},
                  {"event":"c","time":1700000010.5,"fields":{"level":"INFO","a\\" | head 0 'b'/c":true}},
                  {"event":"d","time":1700000030.5},
-                 {"event":"e","time":1700000001,"index":"other","source":"app"}]""");
+                 {"event":"e","time":1700000001,"index":"other","source":"app"}]\
+                """);
     }
 
     @AfterEach
@@ -68,12 +75,14 @@ class LogReadRoutesIT {
 
     @Test
     void eventsArePagedAndCountedBeforeTheLimit() {
-        HttpResponse<byte[]> response = query("{\"q\":\"from main\",\"limit\":1,\"offset\":1,\"wait\":0}");
+        HttpResponse<byte[]> response =
+                query("{\"q\":\"from main\",\"limit\":1,\"offset\":1,\"wait\":0}");
         assertJson(
                 data(response),
                 """
                 {"type":"events","total":4,"has_more":true,"events":[{"_time":"2023-11-14T22:13:30.250Z",
-                 "_raw":"b","index":"main","_source":"http","_sourcetype":"raw","level":"ERROR","n":2.5}]}""");
+                 "_raw":"b","index":"main","_source":"http","_sourcetype":"raw","level":"ERROR","n":2.5}]}\
+                """);
         JsonNode meta = TestServer.body(response).get("meta");
         assertThat(meta.propertyNames()).containsExactly("took_ms", "scanned", "query_id");
         assertThat(meta.get("query_id").asString()).matches("qry_[0-9a-f]{16}");
@@ -83,18 +92,27 @@ class LogReadRoutesIT {
     @Test
     void aggregateHasColumnsInQueryOrderAndNullForMissingValues() {
         assertJson(
-                server.get("/query?query=" + encoded("| stats count, max(n) by level | sort level")),
+                server.get(
+                        "/query?query=" + encoded("| stats count, max(n) by level | sort level")),
                 """
                 {"type":"aggregate","columns":["level","count","max(n)"],"total_rows":3,"has_more":false,
-                 "rows":[["ERROR",1,2.5],["INFO",2,1],[null,1,null]]}""");
-        assertThat(server.get("/query?q=" + encoded("| timechart span=1m count")).get("type").asString()).isEqualTo("timechart");
+                 "rows":[["ERROR",1,2.5],["INFO",2,1],[null,1,null]]}\
+                """);
+        assertThat(
+                        server.get("/query?q=" + encoded("| timechart span=1m count"))
+                                .get("type")
+                                .asString())
+                .isEqualTo("timechart");
     }
 
     @Test
     void rangeIncludesItsStartAndExcludesItsEnd() {
         JsonNode data =
-                data(query("""
-                        {"q":"| table _raw","earliest":"2023-11-14T22:13:30.25Z","latest":"2023-11-14T22:13:50.5Z"}"""));
+                data(
+                        query(
+                                """
+                                {"q":"| table _raw","earliest":"2023-11-14T22:13:30.25Z","latest":"2023-11-14T22:13:50.5Z"}\
+                                """));
         assertJson(data.get("events"), "[{\"_raw\":\"b\"},{\"_raw\":\"c\"}]");
     }
 
@@ -112,7 +130,8 @@ class LogReadRoutesIT {
                 "/query; {\"q\":\"a\",\"offset\":1.5}; VALIDATION_ERROR",
                 "/query; {\"q\":\"a\",\"allow_partial\":\"maybe\"}; VALIDATION_ERROR",
                 "/query; {\"q\":\"| stats (\"}; INVALID_QUERY",
-                "/query; {\"q\":\"| timechart span=1m aligntime=\\\"noon\\\" count\"}; INVALID_QUERY",
+                "/query; {\"q\":\"| timechart span=1m aligntime=\\\"noon\\\" count\"};"
+                    + " INVALID_QUERY",
                 "/query/stream; {\"q\":\"| stats (\"}; INVALID_QUERY",
                 "/query/stream; {\"q\":\"a\",\"limit\":5}; VALIDATION_ERROR",
                 "/query/stream; {\"q\":\"a\",\"wait\":0}; VALIDATION_ERROR"
@@ -150,11 +169,13 @@ class LogReadRoutesIT {
 
     @Test
     void streamEndsWithItsTotals() {
-        HttpResponse<byte[]> response = server.http.json("/api/v1/query/stream", "{\"q\":\"from other | table _raw\"}");
+        HttpResponse<byte[]> response =
+                server.http.json("/api/v1/query/stream", "{\"q\":\"from other | table _raw\"}");
         assertThat(response.headers().firstValue("content-type")).hasValue("application/x-ndjson");
         List<String> lines = TestServer.text(response).lines().toList();
         assertThat(lines).hasSize(2).startsWith("{\"_raw\":\"e\"}");
-        assertThat(JsonMapper.shared().readTree(lines.getLast()).at("/__meta/total").asInt()).isEqualTo(1);
+        assertThat(JsonMapper.shared().readTree(lines.getLast()).at("/__meta/total").asInt())
+                .isEqualTo(1);
     }
 
     @Test
@@ -169,11 +190,14 @@ class LogReadRoutesIT {
     void unreachableShardFailsTheQueryUnlessPartialResultsAreAllowed() {
         server.streams.beforeRequest =
                 () -> {
-                    throw new LynseException(new LynseError.Unavailable("no primary", Duration.ofSeconds(1)));
+                    throw new LynseException(
+                            new LynseError.Unavailable("no primary", Duration.ofSeconds(1)));
                 };
         assertError(query("{\"q\":\"| stats count\"}"), 503, "SHARDS_UNAVAILABLE");
         assertError(server.http.get("/api/v1/indexes"), 503, "SHARDS_UNAVAILABLE");
-        JsonNode meta = TestServer.body(query("{\"q\":\"| stats count\",\"allow_partial\":true}")).get("meta");
+        JsonNode meta =
+                TestServer.body(query("{\"q\":\"| stats count\",\"allow_partial\":true}"))
+                        .get("meta");
         assertThat(meta.get("partial").asBoolean()).isTrue();
         assertThat(meta.get("shards_total").asInt()).isEqualTo(1);
         assertThat(meta.get("shards_failed").asInt()).isEqualTo(1);
@@ -204,9 +228,16 @@ class LogReadRoutesIT {
         try (var small = new LogTestServer(Map.of("lynse.http.request-heap", "4MB"))) {
             String item = "{\"event\":\"" + "x".repeat(1000) + "\"}";
             for (int i = 0; i < 50; i++) small.ingest(Collections.nCopies(100, item).toString());
-            assertError(small.http.get("/api/v1/query?q=x&limit=5000"), 400, "QUERY_MEMORY_EXCEEDED");
+            assertError(
+                    small.http.get("/api/v1/query?q=x&limit=5000"), 400, "QUERY_MEMORY_EXCEEDED");
             assertThat(small.get("/query?q=x").get("events")).hasSize(1000);
-            assertThat(TestServer.text(small.http.json("/api/v1/query/stream", "{\"q\":\"x\"}")).lines().count()).isEqualTo(5001);
+            assertThat(
+                            TestServer.text(
+                                            small.http.json(
+                                                    "/api/v1/query/stream", "{\"q\":\"x\"}"))
+                                    .lines()
+                                    .count())
+                    .isEqualTo(5001);
         }
     }
 
@@ -225,8 +256,11 @@ class LogReadRoutesIT {
         assertJson(
                 server.get("/fields/source/values?limit=1"),
                 """
-                {"field":"source","total_count":5,"unique_count":2,"values":[{"value":"http","count":4,"percent":80.0}]}""");
-        assertJson(server.get("/fields/count/values").get("values"), "[{\"value\":7,\"count\":1,\"percent\":100.0}]");
+                {"field":"source","total_count":5,"unique_count":2,"values":[{"value":"http","count":4,"percent":80.0}]}\
+                """);
+        assertJson(
+                server.get("/fields/count/values").get("values"),
+                "[{\"value\":7,\"count\":1,\"percent\":100.0}]");
         assertJson(
                 server.get("/fields/absent/values"),
                 "{\"field\":\"absent\",\"total_count\":0,\"unique_count\":0,\"values\":[]}");
@@ -235,20 +269,29 @@ class LogReadRoutesIT {
     @Test
     void namesAreNeverQuerySyntax() {
         String inPath = encoded(ODD_FIELD).replace("%2F", "/");
-        assertThat(server.get("/fields/" + inPath + "/values").get("total_count").asInt()).isEqualTo(1);
+        assertThat(server.get("/fields/" + inPath + "/values").get("total_count").asInt())
+                .isEqualTo(1);
         String histogram = "/histogram?from=2023-11-14T00:00:00Z&buckets=1";
-        assertJson(server.get(histogram + "&group_by=" + encoded(ODD_FIELD)).at("/buckets/0/counts"), "{\"\":4,\"true\":1}");
-        assertThat(server.get(histogram + "&index=" + encoded("main\", \"other")).get("total").asInt()).isZero();
+        assertJson(
+                server.get(histogram + "&group_by=" + encoded(ODD_FIELD)).at("/buckets/0/counts"),
+                "{\"\":4,\"true\":1}");
+        assertThat(
+                        server.get(histogram + "&index=" + encoded("main\", \"other"))
+                                .get("total")
+                                .asInt())
+                .isZero();
     }
 
     @Test
     void histogramBucketsStartAtFromAndIncludeEmptyOnes() {
         assertJson(
-                server.get("/histogram?from=2023-11-14T22:13:20.5Z&to=2023-11-14T22:13:59Z&buckets=4&index=main"),
+                server.get(
+                        "/histogram?from=2023-11-14T22:13:20.5Z&to=2023-11-14T22:13:59Z&buckets=4&index=main"),
                 """
                 {"interval":"10s","total":4,"buckets":[{"time":"2023-11-14T22:13:20.500Z","count":2},
                  {"time":"2023-11-14T22:13:30.500Z","count":1},{"time":"2023-11-14T22:13:40.500Z","count":0},
-                 {"time":"2023-11-14T22:13:50.500Z","count":1}]}""");
+                 {"time":"2023-11-14T22:13:50.500Z","count":1}]}\
+                """);
     }
 
     @Test
@@ -257,22 +300,26 @@ class LogReadRoutesIT {
                 server.get("/sources").get("sources"),
                 """
                 [{"name":"http","event_count":4,"first_event":"2023-11-14T22:13:20.500Z","last_event":"2023-11-14T22:13:50.500Z"},
-                 {"name":"app","event_count":1,"first_event":"2023-11-14T22:13:21Z","last_event":"2023-11-14T22:13:21Z"}]""");
+                 {"name":"app","event_count":1,"first_event":"2023-11-14T22:13:21Z","last_event":"2023-11-14T22:13:21Z"}]\
+                """);
         assertJson(
                 server.get("/indexes").get("indexes"),
                 """
                 [{"name":"main","retention_period":"720h0m0s","replication_factor":1},
-                 {"name":"other","retention_period":"720h0m0s","replication_factor":1}]""");
+                 {"name":"other","retention_period":"720h0m0s","replication_factor":1}]\
+                """);
         assertJson(
                 server.get("/stats").asObject().without("uptime_seconds"),
                 """
                 {"storage_bytes":0,"total_events":5,"events_today":0,"index_count":2,"segment_count":0,"buffered_events":5,
-                 "oldest_event":"2023-11-14T22:13:20.500Z","sources":[{"name":"http","count":4},{"name":"app","count":1}]}""");
+                 "oldest_event":"2023-11-14T22:13:20.500Z","sources":[{"name":"http","count":4},{"name":"app","count":1}]}\
+                """);
         assertJson(
                 server.get("/status").asObject().without(List.of("uptime_seconds", "version")),
                 """
                 {"health":"healthy","storage":{"used_bytes":0},"events":{"total":5,"today":0},"queries":{"active":0},
-                 "retention":{"oldest_event":"2023-11-14T22:13:20.500Z"}}""");
+                 "retention":{"oldest_event":"2023-11-14T22:13:20.500Z"}}\
+                """);
     }
 
     @Test
@@ -280,14 +327,26 @@ class LogReadRoutesIT {
         try (var secured = new LogTestServer(Map.of("lynse.http.api-key", "secret"))) {
             assertError(secured.http.get("/api/v1/stats"), 401, "AUTH_REQUIRED");
             assertError(authorized(secured, "/api/v1/stats", "Bearer wrong"), 401, "INVALID_TOKEN");
-            assertError(authorized(secured, "/api/v1/stats", "Splunk secret"), 401, "INVALID_TOKEN");
-            assertThat(data(authorized(secured, "/api/v1/stats", "Bearer secret")).get("oldest_event").isNull()).isTrue();
-            assertThat(authorized(secured, "/services/collector/health", "Splunk wrong").statusCode()).isEqualTo(401);
-            assertThat(authorized(secured, "/services/collector/health", "Splunk secret").statusCode()).isEqualTo(200);
+            assertError(
+                    authorized(secured, "/api/v1/stats", "Splunk secret"), 401, "INVALID_TOKEN");
+            assertThat(
+                            data(authorized(secured, "/api/v1/stats", "Bearer secret"))
+                                    .get("oldest_event")
+                                    .isNull())
+                    .isTrue();
+            assertThat(
+                            authorized(secured, "/services/collector/health", "Splunk wrong")
+                                    .statusCode())
+                    .isEqualTo(401);
+            assertThat(
+                            authorized(secured, "/services/collector/health", "Splunk secret")
+                                    .statusCode())
+                    .isEqualTo(200);
         }
     }
 
     private static HttpResponse<byte[]> authorized(LogTestServer to, String path, String header) {
-        return to.http.send(HttpRequest.newBuilder(to.http.uri(path)).header("Authorization", header).build());
+        return to.http.send(
+                HttpRequest.newBuilder(to.http.uri(path)).header("Authorization", header).build());
     }
 }

@@ -50,7 +50,8 @@ final class LogTestServer implements AutoCloseable {
     static void assertError(HttpResponse<byte[]> response, int status, String code) {
         assertThat(response.statusCode()).as(TestServer.text(response)).isEqualTo(status);
         assertThat(response.headers().firstValue("content-type")).hasValue("application/json");
-        assertThat(response.headers().firstValue("retry-after").isPresent()).isEqualTo(status == 429 || status == 503);
+        assertThat(response.headers().firstValue("retry-after").isPresent())
+                .isEqualTo(status == 429 || status == 503);
         JsonNode error = TestServer.body(response).get("error");
         assertThat(error.get("code").asString()).isEqualTo(code);
         assertThat(error.get("message").asString()).isNotBlank();

@@ -29,7 +29,11 @@ class TailRouteIT {
 
     private final LogTestServer server =
             new LogTestServer(
-                    Map.of("spring.lifecycle.timeout-per-shutdown-phase", "1h", "server.tomcat.connection-timeout", "1h"));
+                    Map.of(
+                            "spring.lifecycle.timeout-per-shutdown-phase",
+                            "1h",
+                            "server.tomcat.connection-timeout",
+                            "1h"));
 
     /** Uses HTTP/1.0, so that the response is not chunked. */
     private final class TailClient implements AutoCloseable {
@@ -43,8 +47,12 @@ class TailRouteIT {
             socket.setSoTimeout(60_000);
             socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()));
             socket.getOutputStream()
-                    .write(("GET /api/v1/tail?" + parameters + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-            in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+                    .write(
+                            ("GET /api/v1/tail?" + parameters + " HTTP/1.0\r\n\r\n")
+                                    .getBytes(StandardCharsets.UTF_8));
+            in =
+                    new BufferedReader(
+                            new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             for (String line; !(line = in.readLine()).isEmpty(); ) headers.add(line);
         }
 
@@ -71,7 +79,11 @@ class TailRouteIT {
     void sendsStoredMatchesThenLiveOnesAndClosesWhenTheServerStops() throws IOException {
         server.ingest("[{\"event\":\"hit 1\"},{\"event\":\"hit 2\"},{\"event\":\"miss\"}]");
         try (var client = new TailClient("count=1&q=" + encoded("hit | table _raw"))) {
-            assertThat(client.headers).contains("Content-Type: text/event-stream", "Cache-Control: no-cache", "X-Accel-Buffering: no");
+            assertThat(client.headers)
+                    .contains(
+                            "Content-Type: text/event-stream",
+                            "Cache-Control: no-cache",
+                            "X-Accel-Buffering: no");
             assertThat(client.next()).isEqualTo("result {\"_raw\":\"hit 2\"}");
             assertThat(client.next()).isEqualTo("catchup_done {\"count\":1}");
             server.ingest("[{\"event\":\"miss\"},{\"event\":\"late hit\",\"time\":1000}]");
@@ -101,7 +113,8 @@ class TailRouteIT {
             assertThat(slow.next()).startsWith("catchup_done");
             assertThat(stalled.next()).startsWith("catchup_done");
             // These 12 MB exceed the socket buffers.
-            for (int i = 0; i < 12; i++) server.ingest(Collections.nCopies(10, LARGE_ITEM).toString());
+            for (int i = 0; i < 12; i++)
+                server.ingest(Collections.nCopies(10, LARGE_ITEM).toString());
             for (int i = 0; i < 120; i++) assertThat(slow.next()).startsWith("result");
             assertThat(slow.next()).isEqualTo("close {\"reason\":\"query_complete\"}");
             server.http.close();

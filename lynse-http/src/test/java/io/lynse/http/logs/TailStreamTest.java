@@ -57,7 +57,8 @@ class TailStreamTest {
     void sendsAHeartbeatEvery15SecondsAndClosesAfter24Hours() {
         stream.follow(() -> false, () -> false);
         assertThat(sent().lines().filter("event: heartbeat"::equals)).hasSize(24 * 60 * 4);
-        assertThat(sent()).endsWith("event: close\ndata: {\"reason\":\"max_session_duration\"}\n\n");
+        assertThat(sent())
+                .endsWith("event: close\ndata: {\"reason\":\"max_session_duration\"}\n\n");
     }
 
     @Test

@@ -38,10 +38,21 @@ class TimeBoundTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"yesterday", "15m", "-1y", "-m", "2025-01-15", "2025-02-30T00:00:00Z", "1700000000"})
+    @ValueSource(
+            strings = {
+                "yesterday",
+                "15m",
+                "-1y",
+                "-m",
+                "2025-01-15",
+                "2025-02-30T00:00:00Z",
+                "1700000000"
+            })
     void rejectsOtherText(String text) {
         assertThatThrownBy(() -> TimeBound.parse("from", text, NOW))
-                .isInstanceOfSatisfying(HttpRejection.class, rejection -> assertThat(rejection.code()).isEqualTo("VALIDATION_ERROR"))
+                .isInstanceOfSatisfying(
+                        HttpRejection.class,
+                        rejection -> assertThat(rejection.code()).isEqualTo("VALIDATION_ERROR"))
                 .hasMessageContaining("from");
     }
 }

@@ -43,7 +43,10 @@ public final class Aggregation {
     private final boolean needsTime;
 
     private Aggregation(
-            List<String> keys, Stage.@Nullable Timechart chart, Stage.@Nullable Top top, List<AggregateCall> calls) {
+            List<String> keys,
+            Stage.@Nullable Timechart chart,
+            Stage.@Nullable Top top,
+            List<AggregateCall> calls) {
         this.keys = keys;
         spanNanos = chart == null ? 0 : chart.spanNanos();
         offsetNanos = chart == null ? 0 : chart.offsetNanos();
@@ -79,7 +82,7 @@ public final class Aggregation {
             case Stage.Timechart chart ->
                     new Aggregation(
                             concat(List.of(LogEvent.TIME), chart.by()),
-chart,
+                            chart,
                             null,
                             chart.aggregates());
             case Stage.Top top ->
@@ -130,7 +133,9 @@ chart,
     }
 
     private @Nullable Instant bucketStart(@Nullable Instant time) {
-        return time != null && Values.bin(time.minusNanos(offsetNanos), spanNanos) instanceof Instant start
+        return time != null
+                        && Values.bin(time.minusNanos(offsetNanos), spanNanos)
+                                instanceof Instant start
                 ? start.plusNanos(offsetNanos)
                 : null;
     }

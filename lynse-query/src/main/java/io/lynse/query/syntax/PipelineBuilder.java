@@ -120,7 +120,9 @@ final class PipelineBuilder extends PipelineParserBaseVisitor<Stage> {
         TerminalNode alignTime = command.STRING();
         return new Stage.Timechart(
                 spanNanos,
-                alignTime == null ? 0 : Math.floorMod(Tokens.timeNanos(alignTime.getSymbol()), spanNanos),
+                alignTime == null
+                        ? 0
+                        : Math.floorMod(Tokens.timeNanos(alignTime.getSymbol()), spanNanos),
                 aggregates(command.aggregates(), keys),
                 by);
     }

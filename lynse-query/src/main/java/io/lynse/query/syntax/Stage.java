@@ -57,9 +57,11 @@ public sealed interface Stage {
     /**
      * The group keys and the aggregates have different names, and none is {@code _time}.
      *
-     * @param offsetNanos how long after a multiple of the span each bucket starts; less than the span
+     * @param offsetNanos how long after a multiple of the span each bucket starts; less than the
+     *     span
      */
-    record Timechart(long spanNanos, long offsetNanos, List<AggregateCall> aggregates, List<String> by)
+    record Timechart(
+            long spanNanos, long offsetNanos, List<AggregateCall> aggregates, List<String> by)
             implements Stage {}
 
     record Top(boolean rare, int count, String field, List<String> by) implements Stage {}

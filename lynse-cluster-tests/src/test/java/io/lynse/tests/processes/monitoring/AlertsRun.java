@@ -50,7 +50,13 @@ class AlertsRun {
                     "LynseMoveStuck",
                     "needs equal nodes; alerts-test.yaml tests the rule",
                     "LynseDrainStuck",
-                    "needs equal nodes; alerts-test.yaml tests the rule");
+                    "needs equal nodes; alerts-test.yaml tests the rule",
+                    "LynseLogQueriesRejected",
+                    "this run sends no log traffic; alerts-test.yaml tests the rule",
+                    "LynseLogQueriesIncomplete",
+                    "this run sends no log traffic; alerts-test.yaml tests the rule",
+                    "LynseLogEventsRefused",
+                    "this run sends no log traffic; alerts-test.yaml tests the rule");
 
     /**
      * A fault and the alerts that it must trigger.
