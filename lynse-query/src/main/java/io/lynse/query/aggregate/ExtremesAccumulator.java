@@ -17,8 +17,14 @@ final class ExtremesAccumulator implements Accumulator {
 
     @Override
     public void add(Object value, RowTime time) {
-        if (min == null || Values.compareForSort(value, min, false) < 0) min = value;
-        if (max == null || Values.compareForSort(value, max, false) > 0) max = value;
+        if (min == null || compare(value, min) < 0) min = value;
+        if (max == null || compare(value, max) > 0) max = value;
+    }
+
+    private static int compare(Object left, Object right) {
+        return left instanceof Number a && right instanceof Number b
+                ? Values.compareNumbers(a, b)
+                : Values.compareForSort(left, right, false);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.lynse.query.aggregate;
 
-import com.tdunning.math.stats.Centroid;
 import com.tdunning.math.stats.MergingDigest;
 import com.tdunning.math.stats.ScaleFunction;
 
@@ -10,10 +9,18 @@ import io.lynse.query.syntax.AggregateCall;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 
-/** Computes percentiles: exactly for up to 10,000 values, and with a t-digest for more. */
+/**
+ * Computes percentiles: exactly for up to 10,000 values, and with t-digests for more.
+ *
+ * <p>The centroids of merged digests are only collected, a few hundred from each. Compressing them
+ * again would add error.
+ */
 final class PercentileAccumulator implements Accumulator {
     private static final int EXACT_VALUES_MAX = 10_000;
 
@@ -26,7 +33,13 @@ final class PercentileAccumulator implements Accumulator {
     private static final int DIGEST_BYTES = 160 << 10;
     private static final double[] NONE = {};
 
+    private static final int CENTROID_BYTES = 40;
+
+    /** The mean and the number of some neighboring values. */
+    private record WeightedMean(double mean, long weight) {}
+
     private final TableMemory memory;
+    private final List<WeightedMean> merged = new ArrayList<>();
     private double[] values = NONE;
     private int count;
     private @Nullable MergingDigest digest;
@@ -66,32 +79,57 @@ final class PercentileAccumulator implements Accumulator {
         return created;
     }
 
+    /** Returns all values as centroids, sorted by their means. */
+    private List<WeightedMean> centroids() {
+        var all = new ArrayList<>(merged);
+        if (digest != null || count > 0) addCentroids(digest(), all);
+        all.sort(Comparator.comparingDouble(WeightedMean::mean));
+        return all;
+    }
+
+    /**
+     * Reads the digest's serialized form: a format code, the minimum, the maximum, the compression,
+     * a count, and pairs of a weight and a mean. {@link MergingDigest#centroids} would round the
+     * means, so that a percentile of equal values would differ from that value.
+     */
+    private static void addCentroids(MergingDigest digest, List<WeightedMean> centroids) {
+        ByteBuffer bytes = ByteBuffer.allocate(digest.byteSize());
+        digest.asBytes(bytes);
+        bytes.position(Integer.BYTES + 3 * Double.BYTES);
+        for (int left = bytes.getInt(); left > 0; left--) {
+            long weight = (long) bytes.getDouble();
+            centroids.add(new WeightedMean(bytes.getDouble(), weight));
+        }
+    }
+
     @Override
     public void write(ValueOutput out) {
-        out.writeBoolean(digest != null);
-        if (digest == null) {
+        out.writeBoolean(isApproximate());
+        if (!isApproximate()) {
             out.writeLong(count);
             for (int i = 0; i < count; i++) out.writeDouble(values[i]);
             return;
         }
-        Collection<Centroid> centroids = digest.centroids();
+        List<WeightedMean> centroids = centroids();
         out.writeLong(centroids.size());
-        for (Centroid centroid : centroids)
-            out.writeDouble(centroid.mean()).writeLong(centroid.count());
+        for (WeightedMean centroid : centroids)
+            out.writeDouble(centroid.mean).writeLong(centroid.weight);
     }
 
     @Override
     public void merge(ValueInput in) {
         boolean centroids = in.readBoolean();
-        for (int left = in.readCount(); left > 0; left--) {
-            if (centroids) digest().add(in.readDouble(), in.readInt());
+        int size = in.readCount();
+        if (centroids) memory.add((long) CENTROID_BYTES * size);
+        for (int i = 0; i < size; i++) {
+            if (centroids) merged.add(new WeightedMean(in.readDouble(), in.readLong()));
             else addNumber(in.readDouble());
         }
     }
 
     @Override
     public @Nullable Object result(AggregateCall call) {
-        if (digest != null) return Accumulator.finite(digest.quantile(call.percentile() / 100.0));
+        if (isApproximate()) return Accumulator.finite(estimate(call.percentile()));
         if (count == 0) return null;
         Arrays.sort(values, 0, count);
         int hundredths = (count - 1) * call.percentile();
@@ -101,8 +139,25 @@ final class PercentileAccumulator implements Accumulator {
         return Accumulator.finite(below + (above - below) * (hundredths % 100 / 100.0));
     }
 
+    /** Interpolates between two centroids, each of which stands at the middle of its ranks. */
+    private double estimate(int percentile) {
+        List<WeightedMean> centroids = centroids();
+        double rank =
+                centroids.stream().mapToLong(WeightedMean::weight).sum() * (percentile / 100.0);
+        double middle = centroids.getFirst().weight / 2.0;
+        for (int i = 1; i < centroids.size(); i++) {
+            WeightedMean below = centroids.get(i - 1);
+            WeightedMean above = centroids.get(i);
+            double distance = (below.weight + above.weight) / 2.0;
+            if (rank <= middle + distance)
+                return below.mean + (above.mean - below.mean) * ((rank - middle) / distance);
+            middle += distance;
+        }
+        return centroids.getLast().mean;
+    }
+
     @Override
     public boolean isApproximate() {
-        return digest != null;
+        return digest != null || !merged.isEmpty();
     }
 }

@@ -88,10 +88,14 @@ public final class QueryBudget implements AutoCloseable {
     }
 
     /**
-     * Checks the deadline in one of 256 iterations of a loop, because reading the clock is slow.
+     * Checks the deadline in one of 256 iterations of a loop, because reading the clock is slow. A
+     * virtual thread also yields now and then, or a long merge would block other requests.
      */
+    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not time-sliced
     public void checkDeadline(long iteration) {
-        if ((iteration & 0xff) == 0xff) checkDeadline();
+        if ((iteration & 0xff) != 0xff) return;
+        checkDeadline();
+        if ((iteration & 0xf00) == 0xf00 && Thread.currentThread().isVirtual()) Thread.yield();
     }
 
     public static QueryException timeout() {

@@ -155,7 +155,7 @@ final class LiveTail implements TailSession {
             var request =
                     new ShardRequest.Live(scope.text(), state.sequence, size, LONG_POLL_MILLIS);
             Duration delay = state.delay;
-            Thread.ofVirtual().name("log-tail-call").start(() -> call(shard, request, delay));
+            Thread.ofVirtual().name("lynse-tail-call").start(() -> call(shard, request, delay));
         }
     }
 

@@ -43,7 +43,7 @@ final class ScanThreads implements AutoCloseable {
                         TimeUnit.MINUTES,
                         new LinkedBlockingQueue<>(threads * callersMax),
                         Thread.ofPlatform()
-                                .name("log-query-", 0)
+                                .name("lynse-query-", 0)
                                 .daemon()
                                 .priority(Thread.MIN_PRIORITY)
                                 .factory());

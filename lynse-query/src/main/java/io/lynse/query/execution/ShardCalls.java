@@ -58,7 +58,7 @@ final class ShardCalls {
             if (shards.size() == 1) replies.add(send(shard, encoded));
             else
                 Thread.ofVirtual()
-                        .name("log-query-call")
+                        .name("lynse-query-call")
                         .start(() -> replies.add(send(shard, encoded)));
         }
         for (int left = shards.size(); left > 0; left--) {

@@ -1,23 +1,27 @@
 package io.lynse.query.aggregate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lynse.memory.MemoryBudget;
 import io.lynse.model.Deadline;
 import io.lynse.query.budget.QueryBudget;
 import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.syntax.AggregateCall;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PercentileAccumulatorTest {
     private static final int COUNT = 60_000;
 
     private static PercentileAccumulator accumulator() {
-        var budget = new QueryBudget(MemoryBudget.unlimited(), Deadline.after(Duration.ofMinutes(1)));
+        var budget =
+                new QueryBudget(MemoryBudget.unlimited(), Deadline.after(Duration.ofMinutes(1)));
         return new PercentileAccumulator(new TableMemory(budget));
     }
 
@@ -48,7 +52,8 @@ class PercentileAccumulatorTest {
             PercentileAccumulator shard = accumulator();
             for (int part = 0; part < 2; part++) {
                 PercentileAccumulator thread = accumulator();
-                for (int i = bounds[part]; i < bounds[part + 1]; i++) thread.add(values[i], RowTime.UNUSED);
+                for (int i = bounds[part]; i < bounds[part + 1]; i++)
+                    thread.add(values[i], RowTime.UNUSED);
                 merge(thread, shard);
             }
             merge(shard, coordinator);
@@ -59,7 +64,9 @@ class PercentileAccumulatorTest {
             var call = new AggregateCall(AggregateCall.Kind.PERCENTILE, null, percent, "p");
             assertThat((Double) coordinator.result(call))
                     .as("p%d", percent)
-                    .isBetween(values[(COUNT - 1) * (percent - 1) / 100], values[(COUNT - 1) * (percent + 1) / 100]);
+                    .isBetween(
+                            values[(COUNT - 1) * (percent - 1) / 100],
+                            values[(COUNT - 1) * (percent + 1) / 100]);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
 import io.lynse.query.source.StreamSummary;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -102,14 +103,18 @@ final class InMemoryShard implements QueryShard, EventSource {
         }
     }
 
-    private record Frozen(long lastSequence, long version, List<StreamChunk> all, AtomicInteger open)
+    private record Frozen(
+            long lastSequence, long version, List<StreamChunk> all, AtomicInteger open)
             implements EventSnapshot {
         @Override
         public List<StreamSummary> streams() {
             var events = new TreeMap<String, Long>();
             all.forEach(each -> events.merge(each.stream(), (long) each.chunk().size(), Long::sum));
             return events.entrySet().stream()
-                    .map(each -> new StreamSummary(each.getKey(), each.getValue(), 1, 2, 3, 4, 5, 6, 7, 8))
+                    .map(
+                            each ->
+                                    new StreamSummary(
+                                            each.getKey(), each.getValue(), 1, 2, 3, 4, 5, 6, 7, 8))
                     .toList();
         }
 

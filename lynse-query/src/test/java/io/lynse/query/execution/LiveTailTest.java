@@ -1,23 +1,27 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryException;
 import io.lynse.query.api.RowSink;
 import io.lynse.query.api.TailSession;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.LongStream;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
 
 class LiveTailTest {
     private final TwoShards shards = new TwoShards();
@@ -71,7 +75,8 @@ class LiveTailTest {
             shards.a.beforeCall =
                     () -> {
                         if (shards.a.calls.get() == 3)
-                            throw new LynseException(new LynseError.Unavailable("failover", Duration.ZERO));
+                            throw new LynseException(
+                                    new LynseError.Unavailable("failover", Duration.ZERO));
                     };
             List<Long> numbers = LongStream.range(0, 5000).boxed().toList();
             shards.a.append("main", numbers.stream().map(n -> event(-n, "n", n)).toList());
@@ -102,11 +107,14 @@ class LiveTailTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"| stats count", "| sort n", "| dedup n", "| tail 1", "| head 5 | top n"})
+    @ValueSource(
+            strings = {"| stats count", "| sort n", "| dedup n", "| tail 1", "| head 5 | top n"})
     void refusesCommandsThatNeedAllRows(String text) {
         assertThatThrownBy(() -> shards.queries.tail(text, 0, 0))
                 .isInstanceOfSatisfying(
                         QueryException.class,
-                        failure -> assertThat(failure.code()).isEqualTo(QueryException.Code.UNSUPPORTED_COMMAND));
+                        failure ->
+                                assertThat(failure.code())
+                                        .isEqualTo(QueryException.Code.UNSUPPORTED_COMMAND));
     }
 }

@@ -1,8 +1,10 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
@@ -11,21 +13,25 @@ import io.lynse.query.api.QueryException;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.plan.RowPosition;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryFailuresTest {
     private static final LynseError DOWN = new LynseError.Unavailable("down", Duration.ZERO);
 
     private static void assertFails(TwoShards shards, String text, QueryException.Code code) {
         assertThatThrownBy(() -> shards.run(text))
-                .isInstanceOfSatisfying(QueryException.class, failure -> assertThat(failure.code()).isEqualTo(code));
+                .isInstanceOfSatisfying(
+                        QueryException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(code));
     }
 
     @Test
@@ -35,7 +41,8 @@ class QueryFailuresTest {
             assertFails(shards, "| stats count", QueryException.Code.SHARDS_UNAVAILABLE);
 
             for (String text : List.of("| stats count by n", "from main")) {
-                QueryOutcome outcome = shards.run(new LogQuery(text, 0, Long.MAX_VALUE, true), 0, 5).outcome();
+                QueryOutcome outcome =
+                        shards.run(new LogQuery(text, 0, Long.MAX_VALUE, true), 0, 5).outcome();
                 assertThat(outcome.total()).isEqualTo(100);
                 assertThat(outcome.failedShards()).containsExactly("b");
                 assertThat(outcome.shardCount()).isEqualTo(2);
@@ -48,7 +55,8 @@ class QueryFailuresTest {
         try (var shards = new TwoShards().fill(200)) {
             shards.b.beforeCall = TwoShards.failWith(new LynseError.DeadlineExceeded("slow"));
             assertFails(shards, "from main", QueryException.Code.QUERY_TIMEOUT);
-            shards.b.beforeCall = TwoShards.failWith(new LynseError.Overloaded("busy", Duration.ZERO));
+            shards.b.beforeCall =
+                    TwoShards.failWith(new LynseError.Overloaded("busy", Duration.ZERO));
             assertFails(shards, "from main", QueryException.Code.TOO_MANY_REQUESTS);
         }
     }
@@ -56,7 +64,8 @@ class QueryFailuresTest {
     @Test
     void aShardLimitsItsMemoryAndReleasesItAfterTheFailure() {
         try (var shards = new TwoShards(new ShardQuerySettings(2, 16, 64 << 10, 0), 64 << 20)) {
-            shards.a.append("main", IntStream.range(0, 1000).mapToObj(n -> event(n, "n", n)).toList());
+            shards.a.append(
+                    "main", IntStream.range(0, 1000).mapToObj(n -> event(n, "n", n)).toList());
             assertFails(shards, "| stats count by n", QueryException.Code.QUERY_MEMORY_EXCEEDED);
             assertThat(shards.executor.stats().memoryBytes()).isZero();
             assertThat(shards.a.openSnapshots).hasValue(0);
@@ -65,9 +74,11 @@ class QueryFailuresTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"| stats count by n", "| head 1000 | sort -n", "| tail 1000", "| dedup n"})
+    @ValueSource(
+            strings = {"| stats count by n", "| head 1000 | sort -n", "| tail 1000", "| dedup n"})
     void theCoordinatorLimitsItsMemory(String text) {
-        try (var shards = new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 0), 64 << 10).fill(1000)) {
+        try (var shards =
+                new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 0), 64 << 10).fill(1000)) {
             assertFails(shards, text, QueryException.Code.QUERY_MEMORY_EXCEEDED);
             assertThat(shards.queries.memoryBytes()).isZero();
         }
@@ -75,16 +86,21 @@ class QueryFailuresTest {
 
     @Test
     void aShardStopsBetweenChunksAtTheDeadline() {
-        try (var shards = new TwoShards(new ShardQuerySettings(1, 16, 64 << 20, 0), 64 << 20).fill(1000)) {
+        try (var shards =
+                new TwoShards(new ShardQuerySettings(1, 16, 64 << 20, 0), 64 << 20).fill(1000)) {
             var clock = new AtomicLong();
             Deadline deadline = Deadline.after(Duration.ofNanos(2), clock::get);
             shards.a.beforeOpen = clock::incrementAndGet;
-            byte[] request = new ShardRequest.Aggregate(ShardRequest.Scope.of(LogQuery.of("| stats sum(n)"))).encode();
+            byte[] request =
+                    new ShardRequest.Aggregate(ShardRequest.Scope.of(LogQuery.of("| stats sum(n)")))
+                            .encode();
 
             assertThatThrownBy(() -> ShardResponse.open(shards.a.execute(request, deadline)))
                     .isInstanceOfSatisfying(
                             QueryException.class,
-                            failure -> assertThat(failure.code()).isEqualTo(QueryException.Code.QUERY_TIMEOUT));
+                            failure ->
+                                    assertThat(failure.code())
+                                            .isEqualTo(QueryException.Code.QUERY_TIMEOUT));
             assertThat(shards.a.openedChunks).hasValue(2);
         }
     }
@@ -93,7 +109,10 @@ class QueryFailuresTest {
     void aFullQueueRejectsFurtherRequests() {
         try (var shards = new TwoShards(new ShardQuerySettings(1, 1, 64 << 20, 0), 64 << 20)) {
             shards.a.append(event(1, "n", 1));
-            shards.a.beforeOpen = () -> assertFails(shards, "| stats count", QueryException.Code.TOO_MANY_REQUESTS);
+            shards.a.beforeOpen =
+                    () ->
+                            assertFails(
+                                    shards, "| stats count", QueryException.Code.TOO_MANY_REQUESTS);
             assertThat(shards.run("| stats sum(n) as s").column("s")).containsExactly(1L);
             assertThat(shards.executor.stats().rejectedRequests()).isEqualTo(1);
         }
@@ -128,14 +147,19 @@ class QueryFailuresTest {
         try (var shards = new TwoShards().fill(200)) {
             byte[] future = new ValueOutput().writeLong(ShardRequest.PROTOCOL_VERSION + 1).take();
             assertRefused(shards, future, LynseError.Unavailable.class);
-            byte[] valid = new ShardRequest.Aggregate(new ShardRequest.Scope("| stats count", 0, 9)).encode();
+            byte[] valid =
+                    new ShardRequest.Aggregate(new ShardRequest.Scope("| stats count", 0, 9))
+                            .encode();
             for (int length = 0; length < valid.length; length++)
-                assertRefused(shards, Arrays.copyOf(valid, length), LynseError.InvalidArgument.class);
+                assertRefused(
+                        shards, Arrays.copyOf(valid, length), LynseError.InvalidArgument.class);
         }
     }
 
     private static void assertRefused(TwoShards shards, byte[] request, Class<?> error) {
         assertThatThrownBy(() -> shards.a.execute(request, Deadline.after(Duration.ZERO)))
-                .isInstanceOfSatisfying(LynseException.class, failure -> assertThat(failure.error()).isInstanceOf(error));
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failure -> assertThat(failure.error()).isInstanceOf(error));
     }
 }

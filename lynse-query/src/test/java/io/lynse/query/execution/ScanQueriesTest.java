@@ -1,20 +1,25 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lynse.query.api.LogQuery;
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.LongStream;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
+
 class ScanQueriesTest {
     /** The small budget of the coordinator gives pages of 4 KiB. */
-    private final TwoShards shards = new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 0), 128 << 10).fill(1000);
+    private final TwoShards shards =
+            new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 0), 128 << 10).fill(1000);
 
     @AfterEach
     void releasesEverything() {
@@ -38,8 +43,12 @@ class ScanQueriesTest {
 
     @Test
     void pagesThroughEqualTimesWithoutGapsOrRepeats() {
-        for (int chunk = 0; chunk < 3; chunk++)
-            shards.a.append("ties", numbers(chunk * 100, chunk * 100 + 100).stream().map(n -> event(7, "n", n)).toList());
+        for (long chunk = 0; chunk < 3; chunk++)
+            shards.a.append(
+                    "ties",
+                    numbers(chunk * 100, chunk * 100 + 100).stream()
+                            .map(n -> event(7, "n", n))
+                            .toList());
         assertThat(shards.run("from ties").column("n")).isEqualTo(numbers(0, 300));
         assertThat(shards.run("from ties | sort -_time").column("n")).isEqualTo(numbers(0, 300));
     }
@@ -55,8 +64,10 @@ class ScanQueriesTest {
 
     @Test
     void aRowThatIsLargerThanAPageIsStillReturned() {
-        shards.a.append("big", List.of(event(1, "x", "a".repeat(9000)), event(2, "x", "b".repeat(9000))));
-        assertThat(shards.run("from big | eval n=len(x)").column("n")).containsExactly(9000L, 9000L);
+        shards.a.append(
+                "big", List.of(event(1, "x", "a".repeat(9000)), event(2, "x", "b".repeat(9000))));
+        assertThat(shards.run("from big | eval n=len(x)").column("n"))
+                .containsExactly(9000L, 9000L);
     }
 
     @ParameterizedTest
@@ -99,7 +110,8 @@ class ScanQueriesTest {
     @ParameterizedTest
     @ValueSource(strings = {"from main", "| sort -_time", "| tail 3", "n>=0 | head 3"})
     void aLimitedQueryReadsOnlyTheChunkWithItsRows(String text) {
-        try (var serial = new TwoShards(new ShardQuerySettings(1, 16, 64 << 20, 0), 64 << 20).fill(1000)) {
+        try (var serial =
+                new TwoShards(new ShardQuerySettings(1, 16, 64 << 20, 0), 64 << 20).fill(1000)) {
             assertThat(serial.run(LogQuery.of(text), 0, 3).rows()).hasSize(3);
             assertThat(serial.a.calls).hasValue(1);
             // One pass selects the rows, and one reads their fields.

@@ -1,9 +1,12 @@
 package io.lynse.query.execution;
 
 import static io.lynse.query.execution.InMemoryShard.event;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.ByteBuffer;
+
 import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
 
 class ShardResultCacheTest {
     private static ShardResultCache.Key key(int request) {
@@ -12,7 +15,9 @@ class ShardResultCacheTest {
 
     @Test
     void answersARepeatedQueryUntilTheShardChanges() {
-        try (var shards = new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 1 << 20), 64 << 20).fill(200)) {
+        try (var shards =
+                new TwoShards(new ShardQuerySettings(2, 16, 64 << 20, 1 << 20), 64 << 20)
+                        .fill(200)) {
             shards.run("| stats max(n) as m");
             assertThat(shards.run("| stats max(n) as m").column("m")).containsExactly(199L);
             assertThat(shards.openedChunks()).isEqualTo(2);

@@ -7,11 +7,13 @@ import io.lynse.query.api.LogQuery;
 import io.lynse.query.api.QueryOutcome;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.event.LogEvent;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** A coordinator with two shards that share one executor. */
 final class TwoShards implements AutoCloseable {
