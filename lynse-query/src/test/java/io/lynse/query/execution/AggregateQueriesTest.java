@@ -44,7 +44,7 @@ class AggregateQueriesTest {
         assertThat(
                         onlyRow(
                                 "| stats count, count(x) as c, count(eval(x>1)) as e, dc(x) as d,"
-                                    + " values(x) as v"))
+                                        + " values(x) as v"))
                 .isEqualTo(
                         Map.of(
                                 "count",
