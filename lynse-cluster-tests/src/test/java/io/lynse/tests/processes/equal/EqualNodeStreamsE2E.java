@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.Node;
@@ -19,15 +20,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /** Kills and wipes equal nodes while a client ingests log events and another one tails them. */
 class EqualNodeStreamsE2E {
     private static final String STREAM = "app";
     private static final int BATCH_EVENTS = 50;
+    private static final int FILLER_EVENTS = 80;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final AtomicLong acknowledged = new AtomicLong();
@@ -113,14 +117,32 @@ class EqualNodeStreamsE2E {
     }
 
     private void wipeAndRebuild(EqualCluster cluster, Node node) throws IOException {
+        trimLogs(cluster.node(0).api());
+        long expected = acknowledged.get() + FILLER_EVENTS;
         node.kill();
         FileSystemUtils.deleteRecursively(cluster.directory().resolve("data").resolve(node.name()));
         EqualCluster.awaitHealthy(node.start().awaitReady(), 3);
 
         assertThat(node.output()).contains("snapshot fetched and verified");
-        await().atMost(TIMEOUT).until(() -> eventsOn(node) == acknowledged.get());
+        await().atMost(TIMEOUT).until(() -> eventsOn(node) == expected);
         cluster.node(0).kill();
         await().atMost(TIMEOUT).untilAsserted(() -> assertEachEventIsStoredOnce(node));
+    }
+
+    /**
+     * Fills several log segments of each group and takes a checkpoint, which trims them. A new
+     * member then needs a snapshot.
+     */
+    private static void trimLogs(Api api) throws IOException {
+        List<String> lines =
+                IntStream.range(0, FILLER_EVENTS)
+                        .mapToObj(n -> "host=web-" + n + " " + "x".repeat(500_000))
+                        .toList();
+        new NumberedEvents(api, "filler").sendLines(lines, null).orFail("ingest");
+        Map<String, ?> collection = Map.of("database_name", "db", "collection_name", "rows");
+        api.callWithRetry("/create_database", Map.of("database_name", "db"));
+        api.callWithRetry("/required_collection", collection);
+        api.call("/checkpoint", collection);
     }
 
     /** With three nodes, each one has a member of every group. */
