@@ -243,6 +243,15 @@ class LogCommandsIT {
         assertThat(server.requests()).isEmpty();
     }
 
+    @Test
+    void tailSucceedsOnlyIfTheQueryIsComplete() {
+        respond(TAIL, 200, "event: close\ndata: {\"reason\":\"query_complete\"}\n\n");
+        assertThat(run("tail")).isZero();
+        respond(TAIL, 200, "event: close\ndata: {\"reason\":\"server_shutdown\"}\n\n");
+        assertThat(run("tail")).isEqualTo(1);
+        assertThat(err.toString()).contains("server_shutdown");
+    }
+
     private long idempotencyKeys() {
         return server.requests().stream()
                 .map(request -> request.headers().get("Idempotency-key"))

@@ -101,10 +101,10 @@ public final class TailCommand implements Callable<Integer> {
                                             .formatted(data.path("count").asLong(0)));
             case "error" -> throw ended(data.path("error"));
             case "close" -> {
-                if (data.path("reason").asString("").equals("max_session_duration")) {
+                if (!data.path("reason").asString("").equals("query_complete")) {
                     throw ended(data.path("reason"));
                 }
-                return false; // the query is complete, for example after head
+                return false; // a head command has printed its rows
             }
             default -> {} // catchup_done and heartbeat
         }
