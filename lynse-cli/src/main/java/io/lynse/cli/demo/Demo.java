@@ -1,6 +1,7 @@
 package io.lynse.cli.demo;
 
 import io.lynse.cli.CommandFailedException;
+import io.lynse.cli.client.LogsClient;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.Target;
 import io.lynse.cli.cluster.ClusterPlan;
@@ -90,6 +91,14 @@ final class Demo {
                 results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
     }
 
+    /** Loads generated logs and prints example queries. This follows the measurements, so it cannot affect them. */
+    void showLogs() {
+        out.println();
+        try (var client = new LogsClient(URI.create(plan.coordinatorUri()), null)) {
+            LogDemo.run(client, progress, out);
+        }
+    }
+
     /** Prints the coordinator's address and example requests. */
     void printAddresses() {
         String uri = plan.coordinatorUri();
@@ -104,6 +113,8 @@ final class Demo {
         out.printf(
                 "  curl -s %s/search -H 'content-type: application/json' -d @%s%n",
                 uri, searchFile());
+        out.printf("  bin/lynse query --url %s 'level=error | stats count by host'%n", uri);
+        out.printf("  bin/lynse tail --url %s%n", uri);
         out.printf("%nPress Ctrl-C to stop the cluster and delete its data.%n");
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
         description = {
             "Starts a local cluster of five processes (a coordinator and two shard groups, each"
                 + " with a primary and a replica), loads real embeddings, shows five searches and"
-                + " measurements, and runs until Ctrl-C. Builds the project first if necessary."
+                + " measurements, loads and queries generated logs, and runs until Ctrl-C. Builds the project first if necessary."
         })
 public final class DemoCommand implements Callable<Integer> {
 
@@ -79,6 +79,7 @@ public final class DemoCommand implements Callable<Integer> {
             var demo = new Demo(plan, cluster, dataset, progress, System.out);
             DemoResults results = demo.run();
             demo.print(results);
+            demo.showLogs();
             if (!once) runUntilInterrupted(demo, cluster);
             cluster.close();
             if (once) System.out.println(results.toJson());
