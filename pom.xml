@@ -15,7 +15,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Lynse</name>
-  <description>A distributed vector database with the HTTP API of LynseDB</description>
+  <description>A replicated database for vectors and logs</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

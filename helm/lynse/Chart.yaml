@@ -1,6 +1,6 @@
 apiVersion: v2
 name: lynse
-description: A distributed vector database with the HTTP API of LynseDB
+description: A replicated database for vectors and logs
 type: application
 version: 0.1.0
 appVersion: 0.1.0
