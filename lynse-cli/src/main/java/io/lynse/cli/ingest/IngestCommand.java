@@ -40,6 +40,7 @@ import java.util.concurrent.Callable;
 public final class IngestCommand implements Callable<Integer> {
 
     private static final String STANDARD_INPUT = "-";
+    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -183,6 +184,9 @@ public final class IngestCommand implements Callable<Integer> {
         var file = new File(name);
         if (file.canRead() && !file.isDirectory()) return;
         String reason = "no such file";
+        if (name.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+            reason = "the locale cannot decode the name; set LC_ALL=C.UTF-8, or pipe the file to -";
+        }
         if (file.exists()) reason = file.isDirectory() ? "it is a directory" : "permission denied";
         throw new CommandFailedException(
                 "cannot read %s: %s. Nothing was sent."
