@@ -61,7 +61,7 @@ final class GeneratedEvents {
 
     private static final List<StatusKind> STATUSES =
             List.of(
-                    new StatusKind(78, 200, "info", "request completed successfully"),
+                    new StatusKind(78, 200, "info", "request completed"),
                     new StatusKind(6, 201, "info", "resource created successfully"),
                     new StatusKind(5, 304, "info", "cached response is still valid"),
                     new StatusKind(2, 400, "warn", "request body failed validation"),

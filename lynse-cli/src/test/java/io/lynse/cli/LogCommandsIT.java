@@ -192,7 +192,7 @@ class LogCommandsIT {
                 QUERY,
                 400,
                 "{\"error\":{\"code\":\"INVALID_QUERY\",\"message\":\"at position"
-                    + " 5\",\"suggestion\":\"use stats\"}}");
+                        + " 5\",\"suggestion\":\"use stats\"}}");
         assertThat(run("query", "a | stat")).isEqualTo(1);
         assertThat(err.toString()).contains("use stats", "  a | stat\n      ^");
     }

@@ -91,7 +91,10 @@ final class Demo {
                 results.searchP50Millis(), results.searchQps(), SearchBenchmark.CONNECTIONS);
     }
 
-    /** Loads generated logs and prints example queries. This follows the measurements, so it cannot affect them. */
+    /**
+     * Loads generated logs and prints example queries. This follows the measurements, so it cannot
+     * affect them.
+     */
     void showLogs() {
         out.println();
         try (var client = new LogsClient(URI.create(plan.coordinatorUri()), null)) {

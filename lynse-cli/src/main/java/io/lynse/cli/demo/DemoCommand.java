@@ -25,7 +25,8 @@ import java.util.concurrent.CountDownLatch;
         description = {
             "Starts a local cluster of five processes (a coordinator and two shard groups, each"
                 + " with a primary and a replica), loads real embeddings, shows five searches and"
-                + " measurements, loads and queries generated logs, and runs until Ctrl-C. Builds the project first if necessary."
+                + " measurements, loads and queries generated logs, and runs until Ctrl-C. Builds"
+                + " the project first if necessary."
         })
 public final class DemoCommand implements Callable<Integer> {
 

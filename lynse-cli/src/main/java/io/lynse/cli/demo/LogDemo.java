@@ -38,10 +38,13 @@ final class LogDemo {
     static void run(LogsClient client, Progress progress, PrintStream out) {
         progress.start("Loading %,d generated log events".formatted(EVENTS));
         byte[] lines = generate(Instant.now()).getBytes(StandardCharsets.UTF_8);
-        var sender = new BatchSender(client, Map.of("X-Source", "demo"), RETRY_TIMEOUT, progress::update);
+        var sender =
+                new BatchSender(
+                        client, Map.of("X-Source", "demo"), RETRY_TIMEOUT, progress::update);
         long accepted = sender.send(lines).accepted();
         if (accepted != EVENTS) {
-            throw new CommandFailedException("the cluster stored %d of %d log events".formatted(accepted, EVENTS));
+            throw new CommandFailedException(
+                    "the cluster stored %d of %d log events".formatted(accepted, EVENTS));
         }
         progress.done("Loaded %,d generated log events".formatted(EVENTS));
         for (String query : QUERIES) {
