@@ -53,7 +53,7 @@ class TailRouteIT {
             in =
                     new BufferedReader(
                             new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-            for (String line; !(line = in.readLine()).isEmpty(); ) headers.add(line);
+            in.lines().takeWhile(line -> !line.isEmpty()).forEach(headers::add);
         }
 
         /** Returns the next message other than a heartbeat, as its name and its data. */
