@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Queries and the catalogue, over four events in {@code main} and one in {@code other}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -67,6 +68,10 @@ class LogReadRoutesIT {
     @AfterAll
     void stop() {
         server.close();
+    }
+
+    private static LynseException noPrimary() {
+        return new LynseException(new LynseError.Unavailable("no primary", Duration.ofSeconds(1)));
     }
 
     private HttpResponse<byte[]> query(String body) {
@@ -131,7 +136,7 @@ class LogReadRoutesIT {
                 "/query; {\"q\":\"a\",\"allow_partial\":\"maybe\"}; VALIDATION_ERROR",
                 "/query; {\"q\":\"| stats (\"}; INVALID_QUERY",
                 "/query; {\"q\":\"| timechart span=1m aligntime=\\\"noon\\\" count\"};"
-                    + " INVALID_QUERY",
+                        + " INVALID_QUERY",
                 "/query/stream; {\"q\":\"| stats (\"}; INVALID_QUERY",
                 "/query/stream; {\"q\":\"a\",\"limit\":5}; VALIDATION_ERROR",
                 "/query/stream; {\"q\":\"a\",\"wait\":0}; VALIDATION_ERROR"
@@ -190,8 +195,7 @@ class LogReadRoutesIT {
     void unreachableShardFailsTheQueryUnlessPartialResultsAreAllowed() {
         server.streams.beforeRequest =
                 () -> {
-                    throw new LynseException(
-                            new LynseError.Unavailable("no primary", Duration.ofSeconds(1)));
+                    throw noPrimary();
                 };
         assertError(query("{\"q\":\"| stats count\"}"), 503, "SHARDS_UNAVAILABLE");
         assertError(server.http.get("/api/v1/indexes"), 503, "SHARDS_UNAVAILABLE");
@@ -238,6 +242,26 @@ class LogReadRoutesIT {
                                     .lines()
                                     .count())
                     .isEqualTo(5001);
+        }
+    }
+
+    @Test
+    void failureAfterTheFirstRowIsTheLastLineOfAStream() {
+        try (var large = new LogTestServer(Map.of())) {
+            large.ingest(Collections.nCopies(30_000, "{\"event\":\"x\"}").toString());
+            var requests = new AtomicInteger();
+            large.streams.beforeRequest =
+                    () -> {
+                        if (requests.incrementAndGet() > 1) throw noPrimary();
+                    };
+            HttpResponse<byte[]> response =
+                    large.http.json("/api/v1/query/stream", "{\"q\":\"x\"}");
+            assertThat(response.statusCode()).isEqualTo(200);
+            List<JsonNode> lines =
+                    TestServer.text(response).lines().map(JsonMapper.shared()::readTree).toList();
+            assertThat(lines.getFirst().get("_raw").asString()).isEqualTo("x");
+            assertThat(lines.getLast().at("/__error/code").asString())
+                    .isEqualTo("SHARDS_UNAVAILABLE");
         }
     }
 
