@@ -99,6 +99,7 @@ class VectorsWithStreamsIT {
         try (Engine engine = open()) {
             assertThat(streams(engine).unavailableReason()).isNotNull();
             assertThat(engine.health().corruptCollections()).hasSize(1);
+            assertThat(engine.health().unavailableCollections()).hasSize(1);
             create(engine, "vectors", 1);
             engine.checkpoint();
             assertThat(engine.stats(new CollectionId(1), false).info().name().collection())
