@@ -10,9 +10,11 @@ import io.lynse.shard.grpc.GrpcSettings;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
+import picocli.CommandLine.Mixin;
+
+import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -56,9 +58,12 @@ final class ProductSettings {
     }
 
     private static Stream<String> flags(Class<?> options) {
-        return Arrays.stream(options.getDeclaredFields())
-                .map(field -> field.getAnnotation(Env.class))
-                .filter(Objects::nonNull)
+        return Arrays.stream(options.getDeclaredFields()).flatMap(ProductSettings::variables);
+    }
+
+    private static Stream<String> variables(Field field) {
+        if (field.isAnnotationPresent(Mixin.class)) return flags(field.getType());
+        return Stream.ofNullable(field.getAnnotation(Env.class))
                 .flatMap(env -> Arrays.stream(env.value()));
     }
 
