@@ -35,6 +35,7 @@ public final class IngestRequest {
     private static final TextSlice DEFAULT_SOURCE = TextSlice.of("http");
     private static final TextSlice DEFAULT_SOURCE_TYPE = TextSlice.of("raw");
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int EVENTS_PER_YIELD = 4096;
 
     private final HttpServletRequest http;
     private final LogBackend backend;
@@ -125,6 +126,7 @@ public final class IngestRequest {
      *
      * @param timeNanos the event's time, or {@link EpochTimes#NONE} for the receive time
      */
+    @SuppressWarnings("ThreadPriorityCheck")
     public void add(long timeNanos, EventOrigin origin) {
         if (timeNanos == EpochTimes.NONE) withoutTimestamp++;
         event.setTime(timeNanos == EpochTimes.NONE ? arrivalMillis * NANOS_PER_MILLI : timeNanos);
@@ -136,6 +138,8 @@ public final class IngestRequest {
         shards.get(shard).add(origin.stream(), event);
         accepted++;
         rawBytes += event.rawLength();
+        // Virtual threads are not time-sliced, so a large body would delay all other requests.
+        if (accepted % EVENTS_PER_YIELD == 0) Thread.yield();
     }
 
     private void setBuiltIn(String name, @Nullable TextSlice given, @Nullable TextSlice fallback) {
