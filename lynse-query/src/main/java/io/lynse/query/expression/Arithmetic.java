@@ -21,7 +21,9 @@ final class Arithmetic {
         Number a = Values.number(left);
         Number b = Values.number(right);
         if (a == null || b == null) {
-            boolean joins = operator == '+' && (left instanceof String || right instanceof String);
+            boolean hasText =
+                    (a == null && left instanceof String) || (b == null && right instanceof String);
+            boolean joins = operator == '+' && hasText;
             return joins ? TextFunctions.join(Values.text(left), Values.text(right)) : null;
         }
         if (operator == '-' && left instanceof Instant end && right instanceof Instant start) {

@@ -34,6 +34,7 @@ class CompiledExpressionTest {
     void calculates() {
         check("1 + 2 * 3 - -'a-b'", 14L);
         check("in * 100 / 8", 125.0);
+        check("\"7\" + true", null);
         check("-7 % 3", -1L);
         check("1 / 0", null);
         check("1 % 0", null);
