@@ -1,0 +1,210 @@
+package io.lynse.query.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.model.Deadline;
+import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryOutcome;
+import io.lynse.query.api.QueryShard;
+import io.lynse.query.execution.NaiveAggregates.Rounded;
+import io.lynse.query.execution.NaiveTable.Ranked;
+import io.lynse.query.execution.NaiveValues.UnspecifiedResult;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * Any split of the events over shards gives the result of a naive evaluator. The evaluator follows
+ * the language reference and shares no code with the product. {@code -Dlynse.seed=S} sets the first
+ * seed, and {@code -Dlynse.seeds=N} sets the number of consecutive seeds.
+ */
+class ShardSplitPropertyTest {
+    private static final int QUERIES_PER_SEED = 40;
+    private static final long MEMORY_BYTES = 256 << 20;
+
+    /** Replaces the page size of each request, so that few events need many pages. */
+    private record LocalShard(
+            String name, RandomShard events, ShardQueryExecutor executor, int pageBytes)
+            implements QueryShard {
+        @Override
+        public byte[] execute(byte[] request, Deadline deadline) {
+            ShardRequest limited = ShardRequest.decode(request);
+            if (limited instanceof ShardRequest.Page page) {
+                var size = new ShardRequest.PageSize(page.size().rowsMax(), pageBytes);
+                limited =
+                        new ShardRequest.Page(
+                                page.scope(),
+                                page.catchUp(),
+                                size,
+                                page.countMax(),
+                                page.after(),
+                                page.lastSequence());
+            }
+            return executor.execute(limited.encode(), events, deadline);
+        }
+    }
+
+    @Test
+    void anySplitGivesTheResultOfTheNaiveEvaluator() {
+        long first = Long.getLong("lynse.seed", new Random().nextInt());
+        int seeds = Integer.getInteger("lynse.seeds", 10);
+        System.out.println("ShardSplitPropertyTest: -Dlynse.seed=" + first);
+        int compared = 0;
+        var failures = new ArrayList<String>();
+        try (var executor =
+                new ShardQueryExecutor(new ShardQuerySettings(2, 64, MEMORY_BYTES, 1 << 20))) {
+            for (long seed = first; seed < first + seeds; seed++) {
+                var random = new Random(seed);
+                List<Map<String, Object>> events = RandomEvents.generate(random);
+                var clusters =
+                        List.of(split(events, executor, random), split(events, executor, random));
+                for (int i = 0; i < QUERIES_PER_SEED; i++) {
+                    var query = new RandomQuery(random);
+                    try {
+                        check(query, events, clusters, random);
+                        compared++;
+                    } catch (UnspecifiedResult _) {
+                        // The last assertion limits the share of these queries.
+                    } catch (AssertionError | RuntimeException failure) {
+                        failures.add("seed %d: %s%n%s".formatted(seed, query.text(), failure));
+                    }
+                }
+            }
+        }
+        System.out.println("ShardSplitPropertyTest: compared " + compared + " queries");
+        failures.sort(Comparator.comparingInt(failure -> failure.indexOf('\n')));
+        assertThat(failures)
+                .withFailMessage(
+                        () ->
+                                failures.size()
+                                        + " queries failed. The shortest:\n"
+                                        + String.join("\n", failures.stream().limit(10).toList()))
+                .isEmpty();
+        assertThat(compared).isGreaterThan(seeds * QUERIES_PER_SEED / 3);
+    }
+
+    private static DistributedQueries split(
+            List<Map<String, Object>> events, ShardQueryExecutor executor, Random random) {
+        var arrivals = new ArrayList<>(events);
+        if (random.nextBoolean()) Collections.shuffle(arrivals, random);
+        else arrivals.sort(Comparator.comparingLong(RandomShard::nanos));
+        var parts = new ArrayList<List<Map<String, Object>>>();
+        for (int i = random.nextInt(5); i >= 0; i--) parts.add(new ArrayList<>());
+        // Long runs on one shard give shards with disjoint time ranges, and empty shards.
+        int runLength = RandomEvents.pick(random, List.of(1, 1, 40));
+        List<Map<String, Object>> part = parts.getFirst();
+        for (var event : arrivals) {
+            if (random.nextInt(runLength) == 0) part = RandomEvents.pick(random, parts);
+            part.add(event);
+        }
+        var shards = new ArrayList<QueryShard>();
+        int pageBytes = RandomEvents.pick(random, List.of(1, 500, 5_000, 1 << 20));
+        for (var shard : parts)
+            shards.add(
+                    new LocalShard(
+                            "sg" + shards.size(),
+                            new RandomShard(shard, random),
+                            executor,
+                            pageBytes));
+        return new DistributedQueries(() -> shards, MEMORY_BYTES);
+    }
+
+    private static void check(
+            RandomQuery query,
+            List<Map<String, Object>> events,
+            List<DistributedQueries> clusters,
+            Random random) {
+        long a = bound(events, random, Long.MIN_VALUE);
+        long b = bound(events, random, Long.MAX_VALUE);
+        long from = Math.min(a, b);
+        long to = Math.max(a, b);
+        int offset = random.nextInt(3) == 0 ? random.nextInt(20) : 0;
+        long limit = random.nextInt(3) == 0 ? random.nextInt(1, 30) : Long.MAX_VALUE;
+        var inRange =
+                events.stream()
+                        .filter(
+                                event ->
+                                        RandomShard.nanos(event) >= from
+                                                && RandomShard.nanos(event) < to);
+        List<Ranked> expected = query.evaluate(inRange.toList()).rows();
+        String request = "range [%d, %d), offset %d, limit %d".formatted(from, to, offset, limit);
+        for (DistributedQueries cluster : clusters) {
+            var rows = new ArrayList<Map<String, Object>>();
+            QueryOutcome outcome =
+                    cluster.run(
+                            new LogQuery(query.text(), from, to, false),
+                            offset,
+                            limit,
+                            row -> rows.add(new HashMap<>(row)),
+                            Deadline.after(Duration.ofMinutes(5)));
+            assertThat(outcome.type()).isEqualTo(query.type());
+            if (query.columns() != null) assertThat(outcome.columns()).isEqualTo(query.columns());
+            assertThat(outcome.approximate()).isFalse();
+            assertThat(outcome.total()).as("total; %s", request).isEqualTo(expected.size());
+            assertThat(rows.size())
+                    .as("rows; %s", request)
+                    .isEqualTo(Math.clamp(expected.size() - offset, 0, limit));
+            checkRows(rows, expected, offset);
+        }
+    }
+
+    /** Returns an open bound, the time of an event, or the nanosecond after it. */
+    private static long bound(List<Map<String, Object>> events, Random random, long open) {
+        if (events.isEmpty() || random.nextInt(4) > 0) return open;
+        return RandomShard.nanos(RandomEvents.pick(random, events)) + random.nextInt(2);
+    }
+
+    /** Each row must equal a different expected row with the rank of its position. */
+    private static void checkRows(
+            List<Map<String, Object>> rows, List<Ranked> expected, int offset) {
+        var unused = new ArrayList<>(expected);
+        for (int i = 0; i < rows.size(); i++) {
+            Map<String, Object> row = rows.get(i);
+            row.values().removeIf(Objects::isNull);
+            long rank = expected.get(offset + i).rank();
+            List<Ranked> allowed = unused.stream().filter(other -> other.rank() == rank).toList();
+            unused.remove(
+                    allowed.stream()
+                            .filter(other -> sameRow(other.fields(), row))
+                            .findFirst()
+                            .orElseThrow(
+                                    () ->
+                                            new AssertionError(
+                                                    "got "
+                                                            + row
+                                                            + "\nbut expected one of "
+                                                            + allowed)));
+        }
+    }
+
+    private static boolean sameRow(Map<String, Object> expected, Map<String, Object> actual) {
+        return expected.keySet().equals(actual.keySet())
+                && expected.entrySet().stream()
+                        .allMatch(field -> same(field.getValue(), actual.get(field.getKey())));
+    }
+
+    private static boolean same(Object expected, @Nullable Object actual) {
+        if (expected instanceof Rounded(double value, double tolerance))
+            return actual instanceof Number number
+                    && Math.abs(number.doubleValue() - value) <= tolerance;
+        if (expected instanceof List<?> a && actual instanceof List<?> b)
+            return a.size() == b.size()
+                    && IntStream.range(0, a.size()).allMatch(i -> same(a.get(i), b.get(i)));
+        if (expected instanceof Number a && actual instanceof Number b)
+            return NaiveValues.exact(a).compareTo(NaiveValues.exact(b)) == 0;
+        if (expected instanceof NaiveValues.AnyType(String text))
+            return actual != null && text.equals(NaiveValues.text(actual));
+        return expected.equals(actual);
+    }
+}
