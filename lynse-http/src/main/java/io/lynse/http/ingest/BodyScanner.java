@@ -25,6 +25,7 @@ public final class BodyScanner {
     private int position;
     private int end;
     private boolean overflowed;
+    private byte lineEnd; // 0 until the first line is read
     private @Nullable TextSlice piece;
 
     public BodyScanner(InputStream in, RequestMemory memory) {
@@ -43,6 +44,7 @@ public final class BodyScanner {
 
     /** Advances to the next line that is not blank, and trims it. Returns false at the end. */
     public boolean nextLine() throws IOException {
+        if (lineEnd == 0) lineEnd = detectLineEnd();
         while (peekToken() >= 0) {
             do {
                 position = indexOfNewline();
@@ -57,10 +59,23 @@ public final class BodyScanner {
         return false;
     }
 
+    /**
+     * Returns CR if the first buffer has a CR between two lines and no LF. Otherwise returns LF.
+     */
+    private byte detectLineEnd() throws IOException {
+        end += in.readNBytes(buffer, end, buffer.length - end);
+        boolean hasInnerReturn = false;
+        for (int i = position; i < end; i++) {
+            if (buffer[i] == '\n') return '\n';
+            hasInnerReturn |= buffer[i] == '\r' && i + 1 < end;
+        }
+        return (byte) (hasInnerReturn ? '\r' : '\n');
+    }
+
     private int indexOfNewline() {
         byte[] bytes = buffer;
         for (int i = position; i < end; i++) {
-            if (bytes[i] == '\n') return i;
+            if (bytes[i] == '\n' || bytes[i] == lineEnd) return i;
         }
         return end;
     }

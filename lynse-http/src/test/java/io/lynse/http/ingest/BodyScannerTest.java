@@ -53,6 +53,12 @@ class BodyScannerTest {
     }
 
     @Test
+    void aLoneCarriageReturnEndsALineOnlyInABodyWithoutLineFeeds() throws IOException {
+        assertThat(lines(utf8("a\rb\r\rc\r"), null, 1)).containsExactly("a", "b", "c");
+        assertThat(lines(utf8("a\rb\nc"), null, 1)).containsExactly("a\rb", "c");
+    }
+
+    @Test
     void keepsSurrogatePairsAcrossReads() throws IOException {
         String line = "a" + "😀".repeat(20_000);
         assertThat(lines(line.getBytes(StandardCharsets.UTF_16), null, 8192)).containsExactly(line);
