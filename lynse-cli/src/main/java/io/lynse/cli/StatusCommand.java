@@ -53,7 +53,9 @@ final class StatusCommand implements Callable<Integer> {
             PrintWriter out = out();
             ClusterSummary.lines(client.clusterInfo()).forEach(out::println);
             out.flush();
+            // Only equal nodes report moves. In other layouts, the table would add nothing.
             client.clusterStatus()
+                    .filter(status -> status.has("moves"))
                     .map(NodeSummary::lines)
                     .ifPresent(
                             lines -> {

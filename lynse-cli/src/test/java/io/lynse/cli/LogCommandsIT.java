@@ -252,6 +252,14 @@ class LogCommandsIT {
         assertThat(err.toString()).contains("server_shutdown");
     }
 
+    @Test
+    void statusOmitsTheNodeTableUnlessTheNodesAreEqual() {
+        respond("/cluster_info", 200, "{\"params\":{}}");
+        respond("/api/v1/cluster/status", 200, "{\"data\":{\"nodes\":[{\"id\":\"a\"}]}}");
+        assertThat(run("status")).isZero();
+        assertThat(out.toString().lines()).containsExactly("metadata version ?, ? buckets");
+    }
+
     private long idempotencyKeys() {
         return server.requests().stream()
                 .map(request -> request.headers().get("Idempotency-key"))

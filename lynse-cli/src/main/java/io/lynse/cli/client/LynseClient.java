@@ -84,7 +84,7 @@ public final class LynseClient implements AutoCloseable {
 
     /**
      * Returns the {@code data} of {@code /api/v1/cluster/status}. The result is empty if the route
-     * does not exist: only a cluster of equal nodes has it.
+     * does not exist.
      */
     public Optional<JsonNode> clusterStatus() {
         try {
