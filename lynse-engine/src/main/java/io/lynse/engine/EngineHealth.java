@@ -111,15 +111,10 @@ public final class EngineHealth {
     /**
      * Returns the reason for each collection that rejects reads and writes because its files are
      * corrupt or have failed, sorted by name. This includes collections that are waiting for disk
-     * space, and the corrupt parts of a second dataset.
+     * space, and the unavailable parts of a second dataset.
      */
     public SortedMap<CollectionName, String> unavailableCollections() {
-        VectorDataset dataset = datasetIfOpen();
-        var reasons =
-                new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
-        reasons.putAll(replica.corruptCollections());
-        if (dataset != null) reasons.putAll(dataset.unavailableCollections());
-        return reasons;
+        return replica.unavailableCollections();
     }
 
     /**

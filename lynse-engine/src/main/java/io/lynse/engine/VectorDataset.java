@@ -168,7 +168,8 @@ final class VectorDataset implements Dataset {
         return reasonsByName(collections::corruptionReason);
     }
 
-    SortedMap<CollectionName, String> unavailableCollections() {
+    @Override
+    public SortedMap<CollectionName, String> unavailableCollections() {
         return reasonsByName(collections::unavailableReason);
     }
 

@@ -123,6 +123,14 @@ public final class LocalReplica implements AutoCloseable {
                 : store.dataset.corruptCollections();
     }
 
+    /** Returns {@link Dataset#unavailableCollections}, or an empty map in quarantine. */
+    public SortedMap<CollectionName, String> unavailableCollections() {
+        Store store = storeIfOpen();
+        return store == null
+                ? new TreeMap<>(Comparator.comparing(CollectionName::toString))
+                : store.dataset.unavailableCollections();
+    }
+
     /**
      * Requests a full scrub. The future completes if all data is intact. It never completes if data
      * is corrupt or the replica is closed.

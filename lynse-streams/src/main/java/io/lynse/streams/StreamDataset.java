@@ -337,6 +337,14 @@ public final class StreamDataset implements Dataset, EventSource {
     }
 
     @Override
+    public SortedMap<CollectionName, String> unavailableCollections() {
+        SortedMap<CollectionName, String> reasons = corruptCollections();
+        String reason = availability.unavailableReason();
+        if (reason != null) reasons.put(new CollectionName(DATABASE, "_all"), reason);
+        return reasons;
+    }
+
+    @Override
     public @Nullable String restartReason() {
         return availability.restartReason();
     }

@@ -193,6 +193,7 @@ class StreamFailureIT {
 
             assertUnavailable(() -> node.events("main"));
             assertThat(node.replica().corruptCollections()).isEmpty();
+            assertThat(node.replica().unavailableCollections()).containsOnlyKeys(new CollectionName("_streams", "_all"));
             node.freeBytes.set(0);
             waitUntil(() -> node.replica().requireStore().diskGuard().isExhausted());
             assertThatThrownBy(() -> node.expire(5)).hasCauseInstanceOf(LynseException.class);

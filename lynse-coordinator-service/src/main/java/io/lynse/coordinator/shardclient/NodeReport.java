@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
  * @param unverified whether, since it started, it has neither been the primary nor caught up with
  *     one
  * @param formatLevel its {@link FormatLevel}
- * @param hasStreams whether it stores a log stream
+ * @param hasStreams whether it has ever stored a log event
  */
 public record NodeReport(
         NodeId nodeId,

@@ -18,17 +18,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.Map;
 
 /**
  * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a
  * group that has an expired block. Groups are checked independently, so an unavailable one delays
  * no other.
+ *
+ * <p>Streams that a full disk has suspended reject reads, and only expiry can free their space. A
+ * group that cannot be read therefore also gets the entry, at a limited rate.
  */
 public final class RetentionLoop implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RetentionLoop.class);
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration UNCHECKED_INTERVAL = Duration.ofSeconds(30);
+    // Short, because suspended streams fail the entry, and each retry of it uses disk space.
+    private static final Duration UNCHECKED_TIMEOUT = Duration.ofSeconds(3);
 
     /** The shard groups whose blocks expire. */
     public interface Target {
@@ -44,6 +51,7 @@ public final class RetentionLoop implements AutoCloseable {
     private final Duration retention;
     private final LongSupplier clockMillis;
     private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> lastUncheckedMillis = new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("lynse-retention-", 0).factory());
@@ -98,8 +106,14 @@ public final class RetentionLoop implements AutoCloseable {
     void check(QueryShard shard) {
         Deadline deadline = Deadline.after(CHECK_TIMEOUT);
         long cutoffMillis = clockMillis.getAsLong() - retention.toMillis();
-        List<String> expired =
-                sizes.read(shard, deadline).stream()
+        List<StreamSummary> streams;
+        try {
+            streams = sizes.read(shard, deadline);
+        } catch (LynseException | QueryException unreadable) {
+            expireUnchecked(shard, cutoffMillis);
+            throw unreadable;
+        }
+        List<String> expired = streams.stream()
                         .filter(stream -> stream.oldestArrivalMillis() < cutoffMillis)
                         .map(StreamSummary::name)
                         .toList();
@@ -110,6 +124,15 @@ public final class RetentionLoop implements AutoCloseable {
                 .addKeyValue("streams", expired.size())
                 .addKeyValue("arrived_before", Instant.ofEpochMilli(cutoffMillis))
                 .log("expired blocks dropped");
+    }
+
+    private void expireUnchecked(QueryShard shard, long cutoffMillis) {
+        long nowMillis = clockMillis.getAsLong();
+        Long lastMillis = lastUncheckedMillis.get(shard.name());
+        // The absolute value keeps a clock that was set back from delaying the entry.
+        if (lastMillis != null && Math.abs(nowMillis - lastMillis) < UNCHECKED_INTERVAL.toMillis()) return;
+        lastUncheckedMillis.put(shard.name(), nowMillis);
+        target.expire(shard, cutoffMillis, Deadline.after(UNCHECKED_TIMEOUT));
     }
 
     @Override

@@ -11,6 +11,10 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import io.lynse.error.LynseException;
+import io.lynse.error.LynseError;
+import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RetentionLoopTest {
     private static final long NOW_MILLIS = 100_000;
@@ -62,5 +66,20 @@ class RetentionLoopTest {
     void nothingIsWrittenIfNoBlockHasExpired() {
         assertThat(cutoffsFor(95_000)).isEmpty();
         assertThat(cutoffsFor(Long.MAX_VALUE)).isEmpty();
+    }
+
+    @Test
+    void aGroupThatCannotBeReadGetsEntriesAtALimitedRate() {
+        var shard = new RecordingShard();
+        var clock = new AtomicLong();
+        var suspended = new LynseException(new LynseError.Unavailable("disk full", Duration.ofSeconds(1)));
+        StreamSizes unreadable = (_, _) -> { throw suspended; };
+        try (var loop = new RetentionLoop(shard, unreadable, Duration.ofSeconds(5), clock::get)) {
+            for (long nowMillis : List.of(100_000L, 101_000L, 129_999L, 130_000L)) {
+                clock.set(nowMillis);
+                assertThatThrownBy(() -> loop.check(shard)).isSameAs(suspended);
+            }
+        }
+        assertThat(shard.cutoffs).containsExactly(95_000L, 125_000L);
     }
 }

@@ -27,7 +27,7 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
 
     private final NodeMembership membership;
     private final StandaloneEntries entries;
-    private final QueryShard shard;
+    private final LocalShard shard;
     private final long blockBytesMax;
 
     /**
@@ -104,7 +104,9 @@ public final class StandaloneLogBackend implements LogBackend, RetentionLoop.Tar
 
     @Override
     public List<QueryShard> shardsToExpire() {
-        return membership.state().persistent().assignment() == null ? List.of(shard) : List.of();
+        // Without streams, the log must not get an entry that an older version cannot read.
+        boolean standalone = membership.state().persistent().assignment() == null;
+        return standalone && shard.streams().hasStreams() ? List.of(shard) : List.of();
     }
 
     @Override

@@ -43,11 +43,19 @@ public final class ReplicaStreams {
         }
     }
 
+    /**
+     * Returns whether the replica has ever stored an event, even if its streams are unavailable or
+     * have expired. Returns false in quarantine.
+     */
     public boolean hasStreams() {
-        return summaries().filter(streams -> !streams.isEmpty()).isPresent();
+        try {
+            return !events().catalog().storedCollections().isEmpty();
+        } catch (LynseException quarantined) {
+            return false;
+        }
     }
 
-    private EventSource events() {
+    private StreamDataset events() {
         return engine.storage().requireStore().dataset(StreamDataset.class);
     }
 }

@@ -123,6 +123,14 @@ final class CombinedDataset implements Dataset {
     }
 
     @Override
+    public SortedMap<CollectionName, String> unavailableCollections() {
+        var all = new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
+        all.putAll(second.unavailableCollections());
+        all.putAll(first.unavailableCollections());
+        return all;
+    }
+
+    @Override
     public @Nullable String restartReason() {
         String reason = first.restartReason();
         return reason != null ? reason : second.restartReason();

@@ -119,6 +119,11 @@ public interface Dataset extends AutoCloseable {
      */
     SortedMap<CollectionName, String> corruptCollections();
 
+    /** Returns the corrupt collections and those that wait for disk space, each with the reason. */
+    default SortedMap<CollectionName, String> unavailableCollections() {
+        return corruptCollections();
+    }
+
     /**
      * Returns why a collection stays unavailable until the process restarts, or null if there is no
      * such collection.
