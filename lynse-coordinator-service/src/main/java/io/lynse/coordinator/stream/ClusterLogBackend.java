@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import io.lynse.model.RequestDigest;
 
 /**
  * Stores and reads log events on the shard groups. Every coordinator serves these requests from its
@@ -111,7 +112,8 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
                         ingest.parts(),
                         ingest.arrivalMillis(),
                         ingest.key(),
-                        ingest.digest(),
+                        // With another group count, a write id stands for other events.
+                        RequestDigest.ofPart(ingest.digest(), new int[] {ids.size()}),
                         blockBytesMax);
         entries.claim().ifPresent(claim -> claim(claim, ids, deadline));
         var failures = new ArrayList<LynseError>();
@@ -135,10 +137,13 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     /**
      * Claims the key in a group that depends only on the key. A different request with the same key
      * is then rejected before it stores an event, whichever groups its events belong to.
+     *
+     * <p>A retry must find the claim after a group was added, so the first group stores all claims.
+     * Only a cluster with a topology spreads them, because its groups are fixed.
      */
     private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
-        ShardGroupId home =
-                ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), ids.size()));
+        int candidates = authority.image().topology() == null ? 1 : ids.size();
+        ShardGroupId home = ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), candidates));
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
         WritePreparation.step(() -> write(home, entry, deadline));
     }
