@@ -177,6 +177,8 @@ public final class StreamDataset implements Dataset, EventSource {
 
     @Override
     public ApplyResult.Result apply(Lsn lsn, Operation operation) {
+        // An unpinned copy of a live directory can have a manifest that is newer than its catalog.
+        if (lsn.compareTo(applied) <= 0) return resultOfCommitted((StreamOperation) operation);
         ApplyResult.Result result =
                 switch ((StreamOperation) operation) {
                     case StreamOperation.Append append -> append(lsn, append);
@@ -187,6 +189,15 @@ public final class StreamDataset implements Dataset, EventSource {
         // A malformed entry must not hide the appends that a suspension skipped before it.
         if (!(operation instanceof StreamOperation.Malformed)) applied = lsn;
         return result;
+    }
+
+    /** The manifest does not record results, so an append over the stream limit counts as stored. */
+    private static ApplyResult.Result resultOfCommitted(StreamOperation operation) {
+        return switch (operation) {
+            case StreamOperation.Append append -> new ApplyResult.EventsAppended(append.events());
+            case StreamOperation.Expire _ -> new ApplyResult.DatabaseChanged();
+            case StreamOperation.Malformed(LynseError error) -> new ApplyResult.Rejected(error);
+        };
     }
 
     @Override

@@ -211,4 +211,23 @@ class StreamRecoveryIT {
             model.verify(receiver);
         }
     }
+
+    @Test
+    void aManifestThatIsNewerThanTheCatalogRepeatsNoEvent() throws IOException {
+        try (var node = new TestStreams(temporary, TestStreams.LARGE)) {
+            node.append("main", "one");
+            node.stop();
+            Path catalog = listWhileChanging(temporary).stream()
+                    .filter(file -> file.getFileName().toString().startsWith("catalog"))
+                    .findFirst().orElseThrow();
+            byte[] older = Files.readAllBytes(catalog);
+            node.append("main", "two");
+            node.stop();
+            Files.write(catalog, older);
+
+            node.append("main", "three");
+
+            assertThat(node.events("main")).containsExactly("1 one", "2 two", "3 three");
+        }
+    }
 }
