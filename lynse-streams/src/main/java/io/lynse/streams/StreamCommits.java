@@ -55,6 +55,8 @@ final class StreamCommits implements DatasetFiles {
 
     private volatile @Nullable Revision last;
     private @Nullable Revision prepared;
+    // The catalog includes the prepared commit, but a full disk prevented finishing it.
+    private boolean unfinished;
     private volatile boolean rewriteManifest;
     private volatile boolean postponed;
     private Lsn flushed;
@@ -95,6 +97,8 @@ final class StreamCommits implements DatasetFiles {
 
     @Override
     public void prepareCommits(Lsn applied) {
+        if (unfinished) finishCommits();
+        if (unfinished) return;
         if (prepared != null) prepared.commit.close(); // the previous checkpoint failed
         prepared = null;
         Revision current = last;
@@ -121,11 +125,15 @@ final class StreamCommits implements DatasetFiles {
         Revision next = prepared;
         if (next == null) return;
         prepared = null;
+        unfinished = false;
         try {
             next.commit.finish();
         } catch (IOException | RuntimeException failure) {
             // A restart may find either manifest, so the files of both are kept.
             if (DiskFull.isCauseOf(failure)) {
+ // Expiry still releases the files of this commit, and the next checkpoint retries it.
+ prepared = next;
+ unfinished = true;
                 postponed = true;
                 log.atWarn()
                         .setCause(failure)

@@ -209,4 +209,33 @@ class StreamFailureIT {
             assertThat(node.events("old")).isEmpty();
         }
     }
+
+    @Test
+    void aCommitThatCannotFinishOnAFullDiskDoesNotKeepExpiredFiles() throws IOException {
+        var full = new AtomicBoolean();
+        Path directory = InterceptingFileSystem.path(temporary.resolve("node"), change -> {
+            if (full.get() && change instanceof Change.Rename && change.path().endsWith("manifest.pending")) {
+                throw new IOException("No space left on device");
+            }
+            return true;
+        });
+        try (var node = new TestStreams(directory, TestStreams.LARGE)) {
+            node.append(1, 1000, "old", "one");
+            node.stop();
+            node.append(9, 1000, "recent", "two");
+            full.set(true);
+            node.pinCheckpoint();
+            assertThat(node.files(".seg")).hasSize(2);
+
+            node.expire(5);
+            node.pinCheckpoint();
+            full.set(false);
+            node.pinCheckpoint();
+
+            waitUntil(() -> node.files(".seg").size() == 1);
+            node.stop();
+            assertThat(node.events("recent")).containsExactly("2 two");
+            assertThat(node.replica().corruptCollections()).isEmpty();
+        }
+    }
 }

@@ -59,13 +59,12 @@ public final class StreamCommit implements AutoCloseable {
         return new StreamCommit(directory, manifest, encoded);
     }
 
-    /** Makes this the commit that a restart opens. */
+    /** Makes this the commit that a restart opens. The call can be repeated after a failure. */
     public void finish() throws IOException {
-        Files.move(
-                directory.resolve(PENDING),
-                directory.resolve(manifestName()),
-                StandardCopyOption.ATOMIC_MOVE);
-        retain(manifestName());
+        if (!retained.contains(manifestName())) {
+ Files.move(directory.resolve(PENDING), directory.resolve(manifestName()), StandardCopyOption.ATOMIC_MOVE);
+ retain(manifestName());
+ }
         directory.sync();
     }
 
