@@ -137,8 +137,14 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
     }
 
     private void flushNext() {
+        if (!flushLock.tryLock()) {
+            // Other replicas share this thread, so it must not wait for a checkpoint. The checkpoint
+            // repeats the request, unless it has ended in the meantime.
+            requested.set(false);
+            if (!flushLock.isLocked()) requestFlush();
+            return;
+        }
         boolean flushed = false;
-        flushLock.lock();
         try {
             EventBlock block = diskExhausted.getAsBoolean() ? null : nextBlock();
             if (block != null) {
@@ -220,6 +226,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         } finally {
             flushLock.unlock();
             written.forEach(StoredSegment::release);
+ if (canFlush() && bufferedBytes() > 0) requestFlush();
         }
     }
 
