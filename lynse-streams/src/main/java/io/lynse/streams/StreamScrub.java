@@ -18,7 +18,7 @@ final class StreamScrub {
 
     private StreamScrub() {}
 
-    /** Returns whether all segments that were read are intact. */
+    /** Returns false if a segment is corrupt or could not be read. */
     static boolean verify(List<EventBlock> blocks, ScrubRateLimiter rateLimiter) {
         boolean intact = true;
         for (EventBlock block : blocks) {
@@ -26,8 +26,7 @@ final class StreamScrub {
                 // A pass can take hours, so it retains only the segment that it is reading.
                 if (!segment.retain()) continue;
                 try {
-                    if (segment.corruption() == null) verify(segment, rateLimiter);
-                    intact &= segment.corruption() == null;
+                    intact &= segment.corruption() == null && verify(segment, rateLimiter);
                 } catch (CancellationException stopped) {
                     return intact;
                 } finally {
@@ -38,12 +37,12 @@ final class StreamScrub {
         return intact;
     }
 
-    private static void verify(StoredSegment segment, ScrubRateLimiter rateLimiter) {
+    private static boolean verify(StoredSegment segment, ScrubRateLimiter rateLimiter) {
         segment.checkLength(); // an open channel can still read a deleted file
         String corruption = segment.corruption();
         if (corruption != null) {
             log.atError().log("stream segment is corrupt: {}", corruption);
-            return;
+ return false;
         }
         try {
             segment.file()
@@ -51,12 +50,19 @@ final class StreamScrub {
                             bytes -> {
                                 if (!rateLimiter.acquire(bytes)) throw new CancellationException();
                             });
-        } catch (IOException | CorruptSegmentException failure) {
-            segment.markCorrupt(
-                    "segment file "
-                            + segment.listed().fileName()
-                            + " is unreadable: "
-                            + failure.getMessage());
+            return true;
+        } catch (CorruptSegmentException corrupt) {
+            return false; // the file has reported it to the segment
+        } catch (IOException failure) {
+            String name = segment.listed().fileName();
+            // Only EIO indicates lost data. Other failures, such as EMFILE, can be temporary.
+            if (String.valueOf(failure.getMessage()).contains("Input/output error")) {
+                segment.markCorrupt("segment file " + name + " is unreadable: " + failure.getMessage());
+            } else {
+                log.atWarn().addKeyValue("file", name).setCause(failure)
+                        .log("failed to read a stream segment; the next scrub will retry");
+            }
+            return false;
         }
     }
 }

@@ -238,4 +238,23 @@ class StreamFailureIT {
             assertThat(node.replica().corruptCollections()).isEmpty();
         }
     }
+
+    @Test
+    void aTemporaryReadFailureDoesNotMarkASegmentAsCorrupt() {
+        try (var node = new TestStreams(temporary, TestStreams.LARGE)) {
+            node.append("main", "one");
+            node.stop();
+            StreamDataset dataset = node.dataset();
+
+            Thread.currentThread().interrupt(); // fails each read of a channel with an IOException
+            try {
+                assertThat(dataset.scrub(_ -> true)).isFalse();
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+
+            assertThat(dataset.corruptStreams()).isEmpty();
+            assertThat(node.events("main")).containsExactly("1 one");
+        }
+    }
 }
