@@ -244,8 +244,7 @@ public final class StreamDataset implements Dataset, EventSource {
             // The replay applies the entry again, for the other blocks.
             onExpired(
                     lsn,
-                    table.expire(
-                            table.changedLsn(),
+                    table.expireAhead(lsn,
                             block -> block.sealed() && block.lastArrivalMillis() < beforeMillis));
             requestCheckpoint.run();
         }

@@ -46,10 +46,7 @@ class StreamDatasetIT {
                         .containsExactly("1 stored", "2 buffered");
                 try (EventSnapshot after = node.dataset().snapshot()) {
                     assertThat(after.version()).isNotEqualTo(before.version());
-                    assertThat(after.streams())
-                            .singleElement()
-                            .extracting(StreamSummary::events)
-                            .isEqualTo(0L);
+                    assertThat(after.streams()).isEmpty();
                 }
             }
 
@@ -98,7 +95,12 @@ class StreamDatasetIT {
             node.append("last", "c");
             assertThat(node.events("s1")).containsExactly("1 a");
             assertThat(node.events("last")).containsExactly("1000 c");
-            node.expire(2); // avoids 1,000 flushes at the end
+            node.expire(2);
+            node.stop();
+            assertThat(node.summaries()).isEmpty();
+            assertThat(node.dataset().catalog().storedCollections()).hasSize(1);
+            node.append("excess", "d");
+            assertThat(node.events("excess")).containsExactly("1001 d");
         }
     }
 
@@ -197,6 +199,24 @@ class StreamDatasetIT {
             otherStream.append("other", "a");
             assertThat(List.of(first.checksum(), otherLine.checksum(), otherStream.checksum()))
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aStreamThatExpiredAheadIsDroppedOnlyByTheSameEntry() {
+        EventBatch batch = EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
+        try (var table = new StreamTable(new StreamDirectory(directory), null)) {
+            table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch)));
+            assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
+
+            table.expire(new Lsn(3), _ -> false);
+            try (EventSnapshot snapshot = table.snapshot()) {
+                assertThat(snapshot.streams()).hasSize(1);
+            }
+            table.expire(new Lsn(5), _ -> true);
+            try (EventSnapshot snapshot = table.snapshot()) {
+                assertThat(snapshot.streams()).isEmpty();
+            }
         }
     }
 }

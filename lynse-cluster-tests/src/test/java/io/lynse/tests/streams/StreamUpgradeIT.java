@@ -45,8 +45,7 @@ class StreamUpgradeIT {
                         .until(() -> events.send(0, 100, "first").status() == 200);
 
                 await().atMost(Server.TIMEOUT).until(() -> events.count() == 0);
-                assertThat(StreamCoordinators.status(coordinator.api()).path("index_count").asInt())
-                        .isEqualTo(1);
+                await().atMost(Server.TIMEOUT).untilAsserted(() -> assertThat(StreamCoordinators.status(coordinator.api()).path("index_count").asInt(-1)).isZero());
             }
         }
     }

@@ -7,7 +7,7 @@ import java.util.List;
  * Thread-safe.
  */
 public interface EventSnapshot extends AutoCloseable {
-    /** Returns the sequence number of the last applied event, or 0 if there is none. */
+    /** Returns the sequence number of the last applied event, even if it has expired, or 0. */
     long lastSequence();
 
     /**
@@ -16,7 +16,7 @@ public interface EventSnapshot extends AutoCloseable {
      */
     long version();
 
-    /** Returns all streams, sorted by name. A stream remains after its events have expired. */
+    /** Returns all streams, sorted by name. A stream is dropped when its last block expires. */
     List<StreamSummary> streams();
 
     /**

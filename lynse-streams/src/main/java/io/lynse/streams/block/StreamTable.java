@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.function.BinaryOperator;
 
 /**
  * The applied state of all streams of a replica. The apply thread appends and expires events.
@@ -38,6 +40,8 @@ public final class StreamTable implements AutoCloseable {
     private static final AtomicLong VERSIONS = new AtomicLong();
 
     private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
+    // For each stream, the last entry whose expiry was applied ahead of skipped entries.
+    private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private Lsn changed;
     private long lastSequence;
     private long version = VERSIONS.incrementAndGet();
@@ -125,17 +129,47 @@ public final class StreamTable implements AutoCloseable {
         }
     }
 
-    /** Drops the matching blocks, and returns their first sequence numbers. */
+    /**
+     * Drops the matching blocks, and the streams that then have none.
+     *
+     * @return the first sequence numbers of the blocks
+     */
     public Set<Long> expire(Lsn lsn, Predicate<EventBlock> isExpired) {
         List<EventBlock> expired;
         synchronized (this) {
-            requireOpen();
-            expired = blocks().stream().filter(isExpired).toList();
-            if (expired.isEmpty()) return Set.of();
-            streams.replaceAll((_, blocks) -> blocks.stream().filter(isExpired.negate()).toList());
-            expired.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
-            onEventsChanged(lsn);
+            expired = removeBlocks(isExpired);
+            expiredAhead.values().removeIf(ahead -> ahead.compareTo(lsn) <= 0);
+            boolean dropped = streams.entrySet().removeIf(
+                    stream -> stream.getValue().isEmpty() && !expiredAhead.containsKey(stream.getKey()));
+            if (dropped || !expired.isEmpty()) onEventsChanged(lsn);
         }
+        return release(expired);
+    }
+
+    /**
+     * Drops the matching blocks although earlier entries are not applied yet. Their streams remain
+     * until {@link #expire} applies the same entry, because the earlier appends must see the same
+     * number of streams as on the other members.
+     */
+    public Set<Long> expireAhead(Lsn lsn, Predicate<EventBlock> isExpired) {
+        List<EventBlock> expired;
+        synchronized (this) {
+            expired = removeBlocks(isExpired);
+            expired.forEach(block -> expiredAhead.merge(block.stream(), lsn, BinaryOperator.maxBy(Lsn::compareTo)));
+            if (!expired.isEmpty()) onEventsChanged(changed);
+        }
+        return release(expired);
+    }
+
+    private List<EventBlock> removeBlocks(Predicate<EventBlock> isExpired) {
+        requireOpen();
+        List<EventBlock> expired = blocks().stream().filter(isExpired).toList();
+        streams.replaceAll((_, blocks) -> blocks.stream().filter(isExpired.negate()).toList());
+        expired.forEach(block -> addBufferedBytes(-block.buffer().heapBytes()));
+        return expired;
+    }
+
+    private static Set<Long> release(List<EventBlock> expired) {
         expired.forEach(block -> block.segments().forEach(StoredSegment::release));
         return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
     }
