@@ -13,10 +13,8 @@ import io.lynse.storage.log.RetainedRange;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The health of a node, for probes, metrics and operators. See {@link Engine#health}. No method

@@ -131,9 +131,10 @@ final class StreamCommits implements DatasetFiles {
         } catch (IOException | RuntimeException failure) {
             // A restart may find either manifest, so the files of both are kept.
             if (DiskFull.isCauseOf(failure)) {
- // Expiry still releases the files of this commit, and the next checkpoint retries it.
- prepared = next;
- unfinished = true;
+                // Expiry still releases the files of this commit, and the next checkpoint retries
+                // it.
+                prepared = next;
+                unfinished = true;
                 postponed = true;
                 log.atWarn()
                         .setCause(failure)

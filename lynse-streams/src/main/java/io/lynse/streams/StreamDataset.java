@@ -191,7 +191,9 @@ public final class StreamDataset implements Dataset, EventSource {
         return result;
     }
 
-    /** The manifest does not record results, so an append over the stream limit counts as stored. */
+    /**
+     * The manifest does not record results, so an append over the stream limit counts as stored.
+     */
     private static ApplyResult.Result resultOfCommitted(StreamOperation operation) {
         return switch (operation) {
             case StreamOperation.Append append -> new ApplyResult.EventsAppended(append.events());
@@ -244,7 +246,8 @@ public final class StreamDataset implements Dataset, EventSource {
             // The replay applies the entry again, for the other blocks.
             onExpired(
                     lsn,
-                    table.expireAhead(lsn,
+                    table.expireAhead(
+                            lsn,
                             block -> block.sealed() && block.lastArrivalMillis() < beforeMillis));
             requestCheckpoint.run();
         }

@@ -42,7 +42,7 @@ final class StreamScrub {
         String corruption = segment.corruption();
         if (corruption != null) {
             log.atError().log("stream segment is corrupt: {}", corruption);
- return false;
+            return false;
         }
         try {
             segment.file()
@@ -57,9 +57,12 @@ final class StreamScrub {
             String name = segment.listed().fileName();
             // Only EIO indicates lost data. Other failures, such as EMFILE, can be temporary.
             if (String.valueOf(failure.getMessage()).contains("Input/output error")) {
-                segment.markCorrupt("segment file " + name + " is unreadable: " + failure.getMessage());
+                segment.markCorrupt(
+                        "segment file " + name + " is unreadable: " + failure.getMessage());
             } else {
-                log.atWarn().addKeyValue("file", name).setCause(failure)
+                log.atWarn()
+                        .addKeyValue("file", name)
+                        .setCause(failure)
                         .log("failed to read a stream segment; the next scrub will retry");
             }
             return false;

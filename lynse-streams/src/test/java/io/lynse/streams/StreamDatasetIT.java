@@ -9,7 +9,6 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.EventBatch;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
-import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamDirectory;
@@ -204,7 +203,8 @@ class StreamDatasetIT {
 
     @Test
     void aStreamThatExpiredAheadIsDroppedOnlyByTheSameEntry() {
-        EventBatch batch = EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
+        EventBatch batch =
+                EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
         try (var table = new StreamTable(new StreamDirectory(directory), null)) {
             table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch)));
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);

@@ -193,7 +193,8 @@ class StreamFailureIT {
 
             assertUnavailable(() -> node.events("main"));
             assertThat(node.replica().corruptCollections()).isEmpty();
-            assertThat(node.replica().unavailableCollections()).containsOnlyKeys(new CollectionName("_streams", "_all"));
+            assertThat(node.replica().unavailableCollections())
+                    .containsOnlyKeys(new CollectionName("_streams", "_all"));
             node.freeBytes.set(0);
             waitUntil(() -> node.replica().requireStore().diskGuard().isExhausted());
             assertThatThrownBy(() -> node.expire(5)).hasCauseInstanceOf(LynseException.class);
@@ -213,12 +214,17 @@ class StreamFailureIT {
     @Test
     void aCommitThatCannotFinishOnAFullDiskDoesNotKeepExpiredFiles() throws IOException {
         var full = new AtomicBoolean();
-        Path directory = InterceptingFileSystem.path(temporary.resolve("node"), change -> {
-            if (full.get() && change instanceof Change.Rename && change.path().endsWith("manifest.pending")) {
-                throw new IOException("No space left on device");
-            }
-            return true;
-        });
+        Path directory =
+                InterceptingFileSystem.path(
+                        temporary.resolve("node"),
+                        change -> {
+                            if (full.get()
+                                    && change instanceof Change.Rename
+                                    && change.path().endsWith("manifest.pending")) {
+                                throw new IOException("No space left on device");
+                            }
+                            return true;
+                        });
         try (var node = new TestStreams(directory, TestStreams.LARGE)) {
             node.append(1, 1000, "old", "one");
             node.stop();

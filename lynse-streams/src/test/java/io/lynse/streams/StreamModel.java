@@ -46,7 +46,7 @@ final class StreamModel {
             long before = now - random.nextLong(40 * HOUR);
             streams.values()
                     .forEach(blocks -> blocks.removeIf(block -> block.lastArrival < before));
- streams.values().removeIf(List::isEmpty);
+            streams.values().removeIf(List::isEmpty);
             return ExpireBlocks.newBuilder().setArrivedBeforeMillis(before).build();
         }
         long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ

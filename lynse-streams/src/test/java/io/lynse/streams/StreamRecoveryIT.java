@@ -217,9 +217,11 @@ class StreamRecoveryIT {
         try (var node = new TestStreams(temporary, TestStreams.LARGE)) {
             node.append("main", "one");
             node.stop();
-            Path catalog = listWhileChanging(temporary).stream()
-                    .filter(file -> file.getFileName().toString().startsWith("catalog"))
-                    .findFirst().orElseThrow();
+            Path catalog =
+                    listWhileChanging(temporary).stream()
+                            .filter(file -> file.getFileName().toString().startsWith("catalog"))
+                            .findFirst()
+                            .orElseThrow();
             byte[] older = Files.readAllBytes(catalog);
             node.append("main", "two");
             node.stop();

@@ -45,7 +45,14 @@ class StreamUpgradeIT {
                         .until(() -> events.send(0, 100, "first").status() == 200);
 
                 await().atMost(Server.TIMEOUT).until(() -> events.count() == 0);
-                await().atMost(Server.TIMEOUT).untilAsserted(() -> assertThat(StreamCoordinators.status(coordinator.api()).path("index_count").asInt(-1)).isZero());
+                await().atMost(Server.TIMEOUT)
+                        .untilAsserted(
+                                () ->
+                                        assertThat(
+                                                        StreamCoordinators.status(coordinator.api())
+                                                                .path("index_count")
+                                                                .asInt(-1))
+                                                .isZero());
             }
         }
     }

@@ -14,6 +14,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
+import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.query.api.QueryShard;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.lynse.model.RequestDigest;
 
 /**
  * Stores and reads log events on the shard groups. Every coordinator serves these requests from its
@@ -143,7 +143,8 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
      */
     private void claim(RequestId claim, List<ShardGroupId> ids, Deadline deadline) {
         int candidates = authority.image().topology() == null ? 1 : ids.size();
-        ShardGroupId home = ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), candidates));
+        ShardGroupId home =
+                ids.get(Math.floorMod(ByteBuffer.wrap(claim.writeId()).getInt(), candidates));
         OutgoingEntry entry = OutgoingEntry.claimKey(claim, null);
         WritePreparation.step(() -> write(home, entry, deadline));
     }

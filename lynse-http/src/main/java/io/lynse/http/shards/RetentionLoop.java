@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
-import java.util.Map;
 
 /**
  * Drops expired blocks. It reads each shard group periodically, and appends an entry only to a
@@ -113,7 +113,8 @@ public final class RetentionLoop implements AutoCloseable {
             expireUnchecked(shard, cutoffMillis);
             throw unreadable;
         }
-        List<String> expired = streams.stream()
+        List<String> expired =
+                streams.stream()
                         .filter(stream -> stream.oldestArrivalMillis() < cutoffMillis)
                         .map(StreamSummary::name)
                         .toList();
@@ -130,7 +131,8 @@ public final class RetentionLoop implements AutoCloseable {
         long nowMillis = clockMillis.getAsLong();
         Long lastMillis = lastUncheckedMillis.get(shard.name());
         // The absolute value keeps a clock that was set back from delaying the entry.
-        if (lastMillis != null && Math.abs(nowMillis - lastMillis) < UNCHECKED_INTERVAL.toMillis()) return;
+        if (lastMillis != null && Math.abs(nowMillis - lastMillis) < UNCHECKED_INTERVAL.toMillis())
+            return;
         lastUncheckedMillis.put(shard.name(), nowMillis);
         target.expire(shard, cutoffMillis, Deadline.after(UNCHECKED_TIMEOUT));
     }

@@ -1,7 +1,10 @@
 package io.lynse.http.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.QueryShard;
 import io.lynse.query.source.StreamSummary;
@@ -11,10 +14,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import io.lynse.error.LynseException;
-import io.lynse.error.LynseError;
 import java.util.concurrent.atomic.AtomicLong;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RetentionLoopTest {
     private static final long NOW_MILLIS = 100_000;
@@ -72,8 +72,12 @@ class RetentionLoopTest {
     void aGroupThatCannotBeReadGetsEntriesAtALimitedRate() {
         var shard = new RecordingShard();
         var clock = new AtomicLong();
-        var suspended = new LynseException(new LynseError.Unavailable("disk full", Duration.ofSeconds(1)));
-        StreamSizes unreadable = (_, _) -> { throw suspended; };
+        var suspended =
+                new LynseException(new LynseError.Unavailable("disk full", Duration.ofSeconds(1)));
+        StreamSizes unreadable =
+                (_, _) -> {
+                    throw suspended;
+                };
         try (var loop = new RetentionLoop(shard, unreadable, Duration.ofSeconds(5), clock::get)) {
             for (long nowMillis : List.of(100_000L, 101_000L, 129_999L, 130_000L)) {
                 clock.set(nowMillis);

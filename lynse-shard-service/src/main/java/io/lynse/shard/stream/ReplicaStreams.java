@@ -5,7 +5,6 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.source.EventSnapshot;
-import io.lynse.query.source.EventSource;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.StreamDataset;
 

@@ -124,7 +124,8 @@ final class CombinedDataset implements Dataset {
 
     @Override
     public SortedMap<CollectionName, String> unavailableCollections() {
-        var all = new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
+        var all =
+                new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
         all.putAll(second.unavailableCollections());
         all.putAll(first.unavailableCollections());
         return all;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.HashMap;
-import java.util.function.BinaryOperator;
 
 /**
  * The applied state of all streams of a replica. The apply thread appends and expires events.
@@ -139,8 +139,12 @@ public final class StreamTable implements AutoCloseable {
         synchronized (this) {
             expired = removeBlocks(isExpired);
             expiredAhead.values().removeIf(ahead -> ahead.compareTo(lsn) <= 0);
-            boolean dropped = streams.entrySet().removeIf(
-                    stream -> stream.getValue().isEmpty() && !expiredAhead.containsKey(stream.getKey()));
+            boolean dropped =
+                    streams.entrySet()
+                            .removeIf(
+                                    stream ->
+                                            stream.getValue().isEmpty()
+                                                    && !expiredAhead.containsKey(stream.getKey()));
             if (dropped || !expired.isEmpty()) onEventsChanged(lsn);
         }
         return release(expired);
@@ -155,7 +159,10 @@ public final class StreamTable implements AutoCloseable {
         List<EventBlock> expired;
         synchronized (this) {
             expired = removeBlocks(isExpired);
-            expired.forEach(block -> expiredAhead.merge(block.stream(), lsn, BinaryOperator.maxBy(Lsn::compareTo)));
+            expired.forEach(
+                    block ->
+                            expiredAhead.merge(
+                                    block.stream(), lsn, BinaryOperator.maxBy(Lsn::compareTo)));
             if (!expired.isEmpty()) onEventsChanged(changed);
         }
         return release(expired);

@@ -62,9 +62,12 @@ public final class StreamCommit implements AutoCloseable {
     /** Makes this the commit that a restart opens. The call can be repeated after a failure. */
     public void finish() throws IOException {
         if (!retained.contains(manifestName())) {
- Files.move(directory.resolve(PENDING), directory.resolve(manifestName()), StandardCopyOption.ATOMIC_MOVE);
- retain(manifestName());
- }
+            Files.move(
+                    directory.resolve(PENDING),
+                    directory.resolve(manifestName()),
+                    StandardCopyOption.ATOMIC_MOVE);
+            retain(manifestName());
+        }
         directory.sync();
     }
 

@@ -138,7 +138,8 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
 
     private void flushNext() {
         if (!flushLock.tryLock()) {
-            // Other replicas share this thread, so it must not wait for a checkpoint. The checkpoint
+            // Other replicas share this thread, so it must not wait for a checkpoint. The
+            // checkpoint
             // repeats the request, unless it has ended in the meantime.
             requested.set(false);
             if (!flushLock.isLocked()) requestFlush();
@@ -226,7 +227,7 @@ public final class StreamFlusher implements BufferBudget.Holder, AutoCloseable {
         } finally {
             flushLock.unlock();
             written.forEach(StoredSegment::release);
- if (canFlush() && bufferedBytes() > 0) requestFlush();
+            if (canFlush() && bufferedBytes() > 0) requestFlush();
         }
     }
 
