@@ -28,6 +28,8 @@ public final class ApiProtocol extends Http11NioProtocol {
 
     public ApiProtocol() {
         super(new ListenerFirstEndpoint());
+        // Browsers send these characters of a query string without percent-encoding.
+        setRelaxedQueryChars("|[]{}^`\\");
     }
 
     /** Must be called before the connector starts. */

@@ -186,6 +186,13 @@ class ConnectorIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30_000})
+    void acceptsQueryCharactersThatBrowsersDoNotEncode(int length) throws IOException {
+        String value = "|[]{}^`\\" + value(length);
+        assertThat(exchange(get(head(value))).body()).endsWith("`" + value + "`");
+    }
+
     @Test
     void pipelinedRequestsKeepTheirOwnQueries() throws IOException {
         String add =
