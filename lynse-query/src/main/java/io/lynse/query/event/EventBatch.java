@@ -74,6 +74,11 @@ public final class EventBatch {
         return bytes.length;
     }
 
+    /** Returns the number of distinct field names, which the batch keeps as strings. */
+    public int fieldNameCount() {
+        return names.length;
+    }
+
     public long minTimeNanos() {
         return minTimeNanos;
     }

@@ -19,8 +19,12 @@ public final class EventBuffer {
 
     private static final int CHUNK_EVENTS = 4096;
 
-    /** Approximate heap size of a batch besides its bytes, mostly for its decoded field names. */
-    private static final int BATCH_OVERHEAD_BYTES = 768;
+    /** The reader of a chunk indexes every field, so its memory grows with the chunk's size. */
+    private static final int CHUNK_HEAP_BYTES = 2 << 20;
+
+    // Approximate heap sizes of a batch besides its bytes, and of a decoded field name.
+    private static final int BATCH_OVERHEAD_BYTES = 256;
+    private static final int FIELD_NAME_BYTES = 64;
 
     private final @Nullable EventBuffer older;
     private final BatchChunk.@Nullable Numbered newest;
@@ -43,9 +47,15 @@ public final class EventBuffer {
         this.newest = newest;
         EventBatch batch = newest.batch();
         events = older.events + batch.count();
-        heapBytes = older.heapBytes + batch.encodedBytes() + BATCH_OVERHEAD_BYTES;
+        heapBytes = older.heapBytes + heapBytesOf(batch);
         minTimeNanos = Math.min(older.minTimeNanos, batch.minTimeNanos());
         maxTimeNanos = Math.max(older.maxTimeNanos, batch.maxTimeNanos());
+    }
+
+    private static long heapBytesOf(EventBatch batch) {
+        return BATCH_OVERHEAD_BYTES
+                + (long) FIELD_NAME_BYTES * batch.fieldNameCount()
+                + batch.encodedBytes();
     }
 
     EventBuffer with(BatchChunk.Numbered batch) {
@@ -79,12 +89,16 @@ public final class EventBuffer {
         var chunks = new ArrayList<EventChunk>();
         int start = 0;
         int size = 0;
+        long bytes = 0;
         for (int index = 0; index < batches.size(); index++) {
-            size += batches.get(index).batch().count();
-            if (size >= CHUNK_EVENTS || index == batches.size() - 1) {
+            EventBatch batch = batches.get(index).batch();
+            size += batch.count();
+            bytes += heapBytesOf(batch);
+            if (size >= CHUNK_EVENTS || bytes >= CHUNK_HEAP_BYTES || index == batches.size() - 1) {
                 chunks.add(new BatchChunk(batches.subList(start, index + 1)));
                 start = index + 1;
                 size = 0;
+                bytes = 0;
             }
         }
         return chunks;

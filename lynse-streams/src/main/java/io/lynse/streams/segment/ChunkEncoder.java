@@ -15,8 +15,14 @@ import java.util.Map;
 final class ChunkEncoder {
     static final int EVENTS_MAX = 8192;
 
-    /** The limit of the raw lines, the field names, and the values that are not in a raw line. */
+    /** The limit of the raw lines, the columns, and the values that are not in a raw line. */
     static final int INPUT_BYTES_MAX = 2 << 20;
+
+    /**
+     * The input bytes that a column counts in addition to its name. Every writer and reader keeps
+     * several objects per column on the heap, so the number of columns must be bounded.
+     */
+    static final int COLUMN_BYTES = 128;
 
     /** Every query reads the directory, so a small one is not worth decompressing. */
     private static final int PLAIN_DIRECTORY_BYTES_MAX = 4096;
@@ -88,7 +94,7 @@ final class ChunkEncoder {
         if (column == null) {
             column = new ColumnEncoder(name, columns.size());
             columns.put(name, column);
-            inputBytes += name.length();
+            inputBytes += COLUMN_BYTES + name.length();
         }
         eventColumns[position] = column;
         return column;

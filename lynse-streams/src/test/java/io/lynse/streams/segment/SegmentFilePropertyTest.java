@@ -91,6 +91,24 @@ class SegmentFilePropertyTest {
     }
 
     @Test
+    void theNumberOfColumnsInAChunkIsBounded() throws IOException {
+        var batch = new EventBatchWriter();
+        for (int row = 0; row < 2000; row++) {
+            var event = new LogEvent().reset("x");
+            for (int i = 0; i < 10; i++) event.set(row + "." + i, FieldType.LONG, "1");
+            batch.add(event);
+        }
+        Path path = directory.resolve("wide");
+        var batches = List.of(new Numbered(1, EventBatch.parse(batch.toBytes())));
+        SegmentTestEvents.write(path, Compression.LZ4, batches);
+        try (var segment = SegmentFile.open(path)) {
+            assertThat(segment.chunks())
+                    .hasSize(2)
+                    .allMatch(chunk -> chunk.open().fieldSummaries().size() <= 16_384);
+        }
+    }
+
+    @Test
     void anEventOfOneMebibyteIsRestored() throws IOException {
         byte[] raw = "12345 aB".repeat(1 << 17).getBytes(StandardCharsets.UTF_8);
         var event =
