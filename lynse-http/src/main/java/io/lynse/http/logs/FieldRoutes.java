@@ -2,6 +2,7 @@ package io.lynse.http.logs;
 
 import io.lynse.http.error.LogErrors;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
@@ -46,7 +47,9 @@ final class FieldRoutes {
     void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = request.getPathInfo();
         if (path == null) {
-            LogEnvelope.send(response, Map.of("fields", gate.run(this::fields)));
+            RequestMemory memory = BodyFilter.memory(request);
+            LogEnvelope.send(
+                    response, Map.of("fields", gate.run(deadline -> fields(memory, deadline))));
         } else if (path.endsWith(VALUES_SUFFIX) && path.length() > VALUES_SUFFIX.length() + 1) {
             values(path.substring(1, path.length() - VALUES_SUFFIX.length()), request, response);
         } else {
@@ -54,7 +57,10 @@ final class FieldRoutes {
         }
     }
 
-    private List<Map<String, Object>> fields(Deadline deadline) {
+    private List<Map<String, Object>> fields(RequestMemory memory, Deadline deadline) {
+        // The buffer charges the response to the request's memory.
+        var buffer =
+                new RowBuffer(memory, "The streams have too many distinct field names to list.");
         Map<String, List<FieldSummary>> stored =
                 queries.fields(deadline).stream()
                         .collect(Collectors.groupingBy(FieldSummary::name));
@@ -64,7 +70,9 @@ final class FieldRoutes {
         stored.forEach(
                 (name, summaries) -> {
                     long count = summaries.stream().mapToLong(FieldSummary::count).sum();
-                    fields.put(name, field(name, typeName(summaries), count, events));
+                    Map<String, Object> field = field(name, typeName(summaries), count, events);
+                    buffer.accept(field);
+                    fields.put(name, field);
                 });
         fields.put(LogEvent.TIME, field(LogEvent.TIME, "datetime", events, events));
         for (String name :

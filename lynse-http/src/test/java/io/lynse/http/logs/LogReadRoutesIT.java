@@ -242,6 +242,13 @@ class LogReadRoutesIT {
                                     .lines()
                                     .count())
                     .isEqualTo(5001);
+
+            for (int batch = 0; batch < 20; batch++) {
+                var line = new StringBuilder();
+                for (int i = 0; i < 1000; i++) line.append(" f" + batch + "_" + i + "=1");
+                small.ingest("[{\"event\":\"" + line + "\"}]");
+            }
+            assertError(small.http.get("/api/v1/fields"), 400, "QUERY_MEMORY_EXCEEDED");
         }
     }
 
