@@ -178,7 +178,10 @@ public final class StreamDataset implements Dataset, EventSource {
     @Override
     public ApplyResult.Result apply(Lsn lsn, Operation operation) {
         // An unpinned copy of a live directory can have a manifest that is newer than its catalog.
-        if (lsn.compareTo(applied) <= 0) return resultOfCommitted((StreamOperation) operation);
+        if (lsn.compareTo(applied) <= 0) {
+ availability.requireWritable();
+ return resultOfCommitted((StreamOperation) operation);
+}
         ApplyResult.Result result =
                 switch ((StreamOperation) operation) {
                     case StreamOperation.Append append -> append(lsn, append);

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import io.lynse.error.LynseException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Random entries against a model, with restarts, power failures, copies and snapshots. Every
@@ -230,6 +232,24 @@ class StreamRecoveryIT {
             node.append("main", "three");
 
             assertThat(node.events("main")).containsExactly("1 one", "2 two", "3 three");
+        }
+    }
+
+    @Test
+    void aManifestThatIsNewerThanTheLogRejectsWrites() throws IOException {
+        Path source = temporary.resolve("source");
+        Path target = temporary.resolve("copy");
+        try (var node = new TestStreams(source, TestStreams.LARGE)) {
+            node.append("main", "one");
+            node.stop();
+            for (Path file : listWhileChanging(source)) copyIfExists(file, target.resolve(source.relativize(file)));
+            node.append("main", "two");
+            node.stop();
+            for (Path file : node.files("")) copyIfExists(file, target.resolve(source.relativize(file)));
+        }
+        try (var copy = new TestStreams(target, TestStreams.LARGE)) {
+            assertThat(copy.dataset().unavailableReason()).isNotNull();
+            assertThatThrownBy(() -> copy.append("main", "three")).hasCauseInstanceOf(LynseException.class);
         }
     }
 }

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collections;
 import java.util.List;
+import io.lynse.model.CollectionId;
 
 /**
  * Replays the log to bring the catalog and the collections from their on-disk state to the last
@@ -124,6 +125,19 @@ public final class LogReplay {
                                 new IllegalStateException(
                                         "gap between the collection's files and the log")));
             }
+        }
+        failSecondDatasetAheadOfLog(wal, state, files);
+    }
+
+    /** The second dataset skips entries up to its commit, so new writes must not reuse those LSNs. */
+    private static void failSecondDatasetAheadOfLog(WriteAheadLog wal, AppliedState state, DatasetFiles files) {
+        CollectionId id = StoredCollection.RESERVED_ID;
+        if (state.catalog().storedCollections().stream().noneMatch(each -> each.id().equals(id))) return;
+        Lsn committed = files.committedLsn(id);
+        if (committed.compareTo(wal.lastLsn()) > 0 && committed.compareTo(state.lsn()) > 0) {
+            files.markUnavailable(id, committed, new CollectionUnavailableException(
+                    "the last commit has LSN " + committed + " but the log ends at " + wal.lastLsn(),
+                    new IllegalStateException("the collection's files are newer than the log")));
         }
     }
 
