@@ -179,9 +179,9 @@ public final class StreamDataset implements Dataset, EventSource {
     public ApplyResult.Result apply(Lsn lsn, Operation operation) {
         // An unpinned copy of a live directory can have a manifest that is newer than its catalog.
         if (lsn.compareTo(applied) <= 0) {
- availability.requireWritable();
- return resultOfCommitted((StreamOperation) operation);
-}
+            availability.requireWritable();
+            return resultOfCommitted((StreamOperation) operation);
+        }
         ApplyResult.Result result =
                 switch ((StreamOperation) operation) {
                     case StreamOperation.Append append -> append(lsn, append);

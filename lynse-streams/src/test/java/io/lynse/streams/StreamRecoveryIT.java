@@ -1,9 +1,11 @@
 package io.lynse.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
 
+import io.lynse.error.LynseException;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.StateChecksum;
@@ -27,8 +29,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import io.lynse.error.LynseException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Random entries against a model, with restarts, power failures, copies and snapshots. Every
@@ -242,14 +242,17 @@ class StreamRecoveryIT {
         try (var node = new TestStreams(source, TestStreams.LARGE)) {
             node.append("main", "one");
             node.stop();
-            for (Path file : listWhileChanging(source)) copyIfExists(file, target.resolve(source.relativize(file)));
+            for (Path file : listWhileChanging(source))
+                copyIfExists(file, target.resolve(source.relativize(file)));
             node.append("main", "two");
             node.stop();
-            for (Path file : node.files("")) copyIfExists(file, target.resolve(source.relativize(file)));
+            for (Path file : node.files(""))
+                copyIfExists(file, target.resolve(source.relativize(file)));
         }
         try (var copy = new TestStreams(target, TestStreams.LARGE)) {
             assertThat(copy.dataset().unavailableReason()).isNotNull();
-            assertThatThrownBy(() -> copy.append("main", "three")).hasCauseInstanceOf(LynseException.class);
+            assertThatThrownBy(() -> copy.append("main", "three"))
+                    .hasCauseInstanceOf(LynseException.class);
         }
     }
 }

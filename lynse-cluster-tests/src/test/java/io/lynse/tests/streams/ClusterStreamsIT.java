@@ -1,6 +1,7 @@
 package io.lynse.tests.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.testkit.http.Api;
@@ -21,13 +22,15 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Log streams through a leading and a standby coordinator. Group {@code sg0} has nodes 0 and 1, and
- * {@code sg1} has node 2. The tests share the cluster, and the later ones stop its nodes.
+ * {@code sg1} has node 2. Node 3 joins later. The tests share the cluster, and the later ones stop
+ * its nodes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -38,7 +41,7 @@ class ClusterStreamsIT {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        nodes = new ShardNodes(directory.resolve("nodes"), 3);
+        nodes = new ShardNodes(directory.resolve("nodes"), 4);
         List<NodeAddress> at = nodes.addresses();
         List<Map<String, ?>> groups =
                 List.of(
@@ -136,6 +139,35 @@ class ClusterStreamsIT {
 
     @Test
     @Order(6)
+    void aRetryAfterAGroupWasAddedStoresNothing() throws IOException {
+        NumberedEvents events = via(leader, "regrouped");
+        int keys = 16;
+        for (int n = 0; n < keys; n++) events.send(n, n + 1, "regrouped-" + n).orFail("ingest");
+        Map<String, ?> group = Map.of("name", "sg2", "primary", nodes.addresses().get(3).uri());
+        leader.api().callWithRetry("/cluster/add-group", group);
+
+        for (int n = 0; n < keys; n++) {
+            int number = n;
+            int status =
+                    await().atMost(Server.TIMEOUT)
+                            .pollDelay(Duration.ZERO)
+                            .until(
+                                    () ->
+                                            events.send(number, number + 1, "regrouped-" + number)
+                                                    .status(),
+                                    code -> code != 503);
+            assertThat(status).isEqualTo(422);
+        }
+
+        await().atMost(Server.TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(events.stored())
+                                        .isEqualTo(NumberedEvents.numbers(0, keys)));
+    }
+
+    @Test
+    @Order(7)
     void aGroupThatIsDownFailsQueriesButNotTheStatus() throws IOException {
         long total = StreamCoordinators.status(leader.api()).at("/events/total").asLong();
         nodes.stop(1);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +65,7 @@ class ShardMainE2E {
                 port,
                 "/add",
                 "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[1],\"vectors\":[[1]]}");
+        ingest(port, "first");
         first.kill();
 
         LynseProcess second =
@@ -73,6 +75,8 @@ class ShardMainE2E {
                 port,
                 "/add",
                 "{\"database_name\":\"docs\",\"collection_name\":\"c\",\"ids\":[2],\"vectors\":[[2]]}");
+        ingest(port, "first"); // a retry
+        ingest(port, "second");
         second.stop(Duration.ofMinutes(1));
 
         LynseProcess third =
@@ -84,6 +88,32 @@ class ShardMainE2E {
                                 "/collection_shape",
                                 "{\"database_name\":\"docs\",\"collection_name\":\"c\"}"))
                 .contains("[2,1]");
+
+        // The stream has a commit, and the log has an entry after it.
+        ingest(port, "third");
+        third.kill();
+        serve("--port", "" + port, "--data-dir", directory.resolve("data").toString())
+                .awaitReady(Api.at(port));
+        assertThat(
+                        Api.at(port)
+                                .post("/api/v1/query", Map.of("q", "from app"))
+                                .orFail("query")
+                                .json()
+                                .at("/data/events")
+                                .valueStream()
+                                .map(event -> event.path("_raw").asString()))
+                .containsExactlyInAnyOrder("first", "second", "third");
+    }
+
+    /** Stores one event, whose line is also its idempotency key. */
+    private static void ingest(int port, String line) throws IOException {
+        Api.at(port)
+                .send(
+                        "POST",
+                        "/api/v1/ingest/raw",
+                        Map.of("X-Index", "app", "Idempotency-Key", line),
+                        line.getBytes(StandardCharsets.UTF_8))
+                .orFail("ingest");
     }
 
     @Test

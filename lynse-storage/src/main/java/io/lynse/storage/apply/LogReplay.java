@@ -1,5 +1,6 @@
 package io.lynse.storage.apply;
 
+import io.lynse.model.CollectionId;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.DatasetFiles;
@@ -15,7 +16,6 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Collections;
 import java.util.List;
-import io.lynse.model.CollectionId;
 
 /**
  * Replays the log to bring the catalog and the collections from their on-disk state to the last
@@ -129,15 +129,26 @@ public final class LogReplay {
         failSecondDatasetAheadOfLog(wal, state, files);
     }
 
-    /** The second dataset skips entries up to its commit, so new writes must not reuse those LSNs. */
-    private static void failSecondDatasetAheadOfLog(WriteAheadLog wal, AppliedState state, DatasetFiles files) {
+    /**
+     * The second dataset skips entries up to its commit, so new writes must not reuse those LSNs.
+     */
+    private static void failSecondDatasetAheadOfLog(
+            WriteAheadLog wal, AppliedState state, DatasetFiles files) {
         CollectionId id = StoredCollection.RESERVED_ID;
-        if (state.catalog().storedCollections().stream().noneMatch(each -> each.id().equals(id))) return;
+        if (state.catalog().storedCollections().stream().noneMatch(each -> each.id().equals(id)))
+            return;
         Lsn committed = files.committedLsn(id);
         if (committed.compareTo(wal.lastLsn()) > 0 && committed.compareTo(state.lsn()) > 0) {
-            files.markUnavailable(id, committed, new CollectionUnavailableException(
-                    "the last commit has LSN " + committed + " but the log ends at " + wal.lastLsn(),
-                    new IllegalStateException("the collection's files are newer than the log")));
+            files.markUnavailable(
+                    id,
+                    committed,
+                    new CollectionUnavailableException(
+                            "the last commit has LSN "
+                                    + committed
+                                    + " but the log ends at "
+                                    + wal.lastLsn(),
+                            new IllegalStateException(
+                                    "the collection's files are newer than the log")));
         }
     }
 
