@@ -30,7 +30,7 @@ import java.util.Map;
 class ShardMainE2E {
 
     // Allows for a busy machine; an exited process is detected immediately.
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(300);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir Path directory;
 

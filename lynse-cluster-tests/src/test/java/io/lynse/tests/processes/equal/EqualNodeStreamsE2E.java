@@ -8,6 +8,7 @@ import io.lynse.testkit.http.Api;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.Node;
+import io.lynse.tests.processes.FileCorruption;
 import io.lynse.tests.streams.NumberedEvents;
 import io.lynse.tests.streams.NumberedTail;
 
@@ -18,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Kills and wipes equal nodes while a client ingests log events and another one tails them. */
 class EqualNodeStreamsE2E {
@@ -63,6 +66,46 @@ class EqualNodeStreamsE2E {
             for (Node node : cluster.nodes()) assertEachEventIsStoredOnce(node);
 
             wipeAndRebuild(cluster, cluster.node(2));
+        }
+    }
+
+    @Test
+    void aMemberWithACorruptSegmentIsRebuilt() throws IOException {
+        try (var cluster = new EqualCluster("equal-node-corrupt-stream", 3, 1)) {
+            cluster.start();
+            Api api = cluster.node(0).api();
+            acknowledged.set(2000);
+            new NumberedEvents(api, STREAM).send(0, acknowledged.get(), null).orFail("ingest");
+            Node victim = cluster.node(2);
+            await().atMost(TIMEOUT).until(() -> eventsOn(victim) == acknowledged.get());
+            checkpoint(api);
+            Path data = cluster.directory().resolve("data").resolve(victim.name());
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> !segmentsUnder(data).isEmpty());
+
+            FileCorruption.flipBitInLargestFile(segmentsUnder(data).getFirst());
+
+            await().atMost(TIMEOUT)
+                    .until(
+                            () ->
+                                    victim.output()
+                                            .contains(
+                                                    "installed snapshot, replacing the local"
+                                                            + " data"));
+            assertThat(victim.output()).contains("stream segment is corrupt");
+            EqualCluster.awaitHealthy(victim, 3);
+            await().atMost(TIMEOUT).until(() -> eventsOn(victim) == acknowledged.get());
+            assertEachEventIsStoredOnce(victim);
+        }
+    }
+
+    /** Returns the segments of a node, or none until the streams have a finished commit. */
+    private static List<Path> segmentsUnder(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(
+                            file ->
+                                    file.toString().endsWith(".seg")
+                                            && Files.exists(file.resolveSibling("manifest_1")))
+                    .toList();
         }
     }
 
@@ -139,6 +182,10 @@ class EqualNodeStreamsE2E {
                         .mapToObj(n -> "host=web-" + n + " " + "x".repeat(500_000))
                         .toList();
         new NumberedEvents(api, "filler").sendLines(lines, null).orFail("ingest");
+        checkpoint(api);
+    }
+
+    private static void checkpoint(Api api) throws IOException {
         Map<String, ?> collection = Map.of("database_name", "db", "collection_name", "rows");
         api.callWithRetry("/create_database", Map.of("database_name", "db"));
         api.callWithRetry("/required_collection", collection);
