@@ -5,6 +5,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.ProductVersion;
 import io.lynse.query.api.LogQueries;
 import io.lynse.query.api.LogQuery;
+import io.lynse.query.api.QueryException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -87,7 +88,15 @@ final class StatusRoutes {
         data.put("segment_count", totals.segments());
         data.put("buffered_events", totals.bufferedEvents());
         data.put("oldest_event", totals.oldestEvent());
-        data.put("sources", rows(LogQuery.of(SOURCE_COUNTS), request, deadline));
+        try {
+            data.put("sources", rows(LogQuery.of(SOURCE_COUNTS), request, deadline));
+        } catch (QueryException failure) {
+            if (failure.code() != QueryException.Code.QUERY_MEMORY_EXCEEDED) throw failure;
+            // Lines can set their own source, so the number of sources is unbounded.
+            data.put("sources", List.of());
+            LogEnvelope.send(response, data, Map.of("sources_omitted", true));
+            return;
+        }
         LogEnvelope.send(response, data);
     }
 
@@ -126,7 +135,7 @@ final class StatusRoutes {
                 new RowBuffer(
                         BodyFilter.memory(request),
                         "List the sources with /api/v1/query/stream: from * | stats count by"
-                            + " _source");
+                                + " _source");
         queries.run(query, 0, Long.MAX_VALUE, buffer, deadline);
         return buffer.rows();
     }

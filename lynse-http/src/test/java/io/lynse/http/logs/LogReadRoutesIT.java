@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -269,6 +270,22 @@ class LogReadRoutesIT {
             assertThat(lines.getFirst().get("_raw").asString()).isEqualTo("x");
             assertThat(lines.getLast().at("/__error/code").asString())
                     .isEqualTo("SHARDS_UNAVAILABLE");
+        }
+    }
+
+    @Test
+    void statsOmitSourcesThatExceedTheMemoryBudget() {
+        try (var small = new LogTestServer(Map.of("lynse.http.request-heap", "4MB"))) {
+            for (int batch = 0; batch < 20; batch++) {
+                var items = new StringJoiner(",", "[", "]");
+                for (int i = 0; i < 1000; i++)
+                    items.add("{\"event\":\"source=s" + batch + "_" + i + "\"}");
+                small.ingest(items.toString());
+            }
+            JsonNode stats = TestServer.body(small.http.get("/api/v1/stats"));
+            assertThat(stats.at("/data/total_events").asInt()).isEqualTo(20_000);
+            assertThat(stats.at("/data/sources")).isEmpty();
+            assertThat(stats.at("/meta/sources_omitted").asBoolean()).isTrue();
         }
     }
 
