@@ -33,7 +33,7 @@ final class ElasticsearchProtocol implements ShipperProtocol {
             Map.of(
                     "/_index_template", constant(200, "{\"index_templates\":[]}"),
                     "/_component_template", constant(200, "{\"component_templates\":[]}"),
-                    "/_template", constant(200, "{}"),
+                    "/_template", constant(200, "{}"), "/_cat/templates", constant(200, "[]"), "/_alias", constant(200, "{}"),
                     "/_data_stream", constant(200, "{\"data_streams\":[]}"),
                     "/_ilm/policy", constant(404, "{}"),
                     "/_ingest/pipeline", constant(404, "{}"));
@@ -80,8 +80,7 @@ final class ElasticsearchProtocol implements ShipperProtocol {
             case "/_license", "/_xpack" -> constant(200, LICENSE);
             case "/_cluster/health" -> this::health;
             case "/_nodes", "/_nodes/http", "/_nodes/_all/http" -> this::nodes;
-            case "/_cat/templates", "/_cat/health" -> constant(200, "[]");
-            case "/_alias" -> constant(200, "{}");
+            case "/_cat/health" -> constant(200, "[]");
             default -> setupObject(path);
         };
     }

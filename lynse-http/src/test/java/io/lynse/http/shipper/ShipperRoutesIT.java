@@ -100,6 +100,8 @@ class ShipperRoutesIT {
         "PUT,/_ilm/policy/p,200,/acknowledged,true",
         "PUT,/_index_template/t,200,/acknowledged,true",
         "HEAD,/_index_template/t,200,,",
+        "HEAD,/_cat/templates/filebeat-7,200,,",
+        "HEAD,/_alias/filebeat,200,,",
         "HEAD,/,200,,",
         "HEAD,/app-2025.01,200,,"
     })
