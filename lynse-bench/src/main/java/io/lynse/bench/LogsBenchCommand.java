@@ -74,7 +74,7 @@ final class LogsBenchCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "directory for temporary files, on the disk to be measured; default: the"
-                        + " system's temporary directory")
+                            + " system's temporary directory")
     private @Nullable Path scratch;
 
     @Option(names = "--json", description = "print only the JSON object")

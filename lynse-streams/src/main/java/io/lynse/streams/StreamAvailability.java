@@ -21,7 +21,7 @@ final class StreamAvailability {
     private static final Logger log = LoggerFactory.getLogger(StreamAvailability.class);
     private static final String SUSPENDED =
             "the log streams are unavailable on this node because the disk is full; they will be"
-                + " reopened when the disk has free space";
+                    + " reopened when the disk has free space";
 
     private volatile @Nullable CollectionUnavailableException failure;
     private volatile @Nullable Lsn suspendedAfter;
@@ -34,9 +34,9 @@ final class StreamAvailability {
                 cause instanceof Error
                         ? "; restart the node to reopen them"
                         : "; their files were left unchanged and vector collections are still"
-                              + " served. A member of a shard group is rebuilt from an intact"
-                              + " member. On a standalone node, fix the disk and restart, or"
-                              + " restore the data directory from a backup";
+                                + " served. A member of a shard group is rebuilt from an intact"
+                                + " member. On a standalone node, fix the disk and restart, or"
+                                + " restore the data directory from a backup";
         failure =
                 new CollectionUnavailableException(
                         "the log streams are unavailable on this node: "

@@ -90,7 +90,7 @@ public final class StreamEntries {
                     LynseError.invalid(
                             "stream",
                             "a stream name must have 1 to 128 ASCII letters, digits, '.', '_' or"
-                                + " '-', and must not be '.' or contain '..'"),
+                                    + " '-', and must not be '.' or contain '..'"),
                     invalid);
         }
     }

@@ -41,7 +41,7 @@ public enum MetadataAdvice {
         return switch (this) {
             case SHARD_NODES ->
                     "Restore newer data directories; or stop the coordinators and recreate the"
-                        + " metadata from "
+                            + " metadata from "
                             + cache
                             + " with "
                             + MetadataRecovery.COMMAND
@@ -56,7 +56,7 @@ public enum MetadataAdvice {
                 + switch (this) {
                     case SHARD_NODES ->
                             ": restore a lost data directory, or stop the coordinators and recreate"
-                                + " the metadata from the newest coordinator cache with "
+                                    + " the metadata from the newest coordinator cache with "
                                     + MetadataRecovery.COMMAND
                                     + ", which lists any unmet preconditions";
                     case EQUAL_NODES -> ". " + ORIGINAL_DIRECTORIES;
@@ -78,7 +78,7 @@ public enum MetadataAdvice {
                     "if it is permanently lost, replace it with bin/lynse cluster change-owners";
             case EQUAL_NODES ->
                     "it is replaced automatically if the owners have a quorum and another node has"
-                        + " the meta role";
+                            + " the meta role";
         };
     }
 
@@ -88,7 +88,7 @@ public enum MetadataAdvice {
             case SHARD_NODES -> "configure three owners";
             case EQUAL_NODES ->
                     "run at least three nodes with the meta role, and the cluster adds owners"
-                        + " automatically";
+                            + " automatically";
         };
     }
 }

@@ -51,7 +51,7 @@ final class StreamOptions {
             defaultValue = "1gb",
             description =
                     "size of the result cache of log queries, 0: disabled; default"
-                        + " ${DEFAULT-VALUE}")
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_STORAGE_CACHE_MAX_BYTES")
     private String cacheMaxBytes = "1gb";
 
@@ -69,7 +69,7 @@ final class StreamOptions {
             defaultValue = "256",
             description =
                     "partitions to which the hosts of log events are hashed; default"
-                        + " ${DEFAULT-VALUE}")
+                            + " ${DEFAULT-VALUE}")
     @Env("LYNSE_CLUSTER_PARTITION_COUNT")
     private int partitionCount = 256;
 

@@ -26,7 +26,7 @@ record HistogramBuckets(Instant start, Duration interval, int count) {
                 || toNanos == Long.MAX_VALUE) {
             throw LogErrors.validation(
                     "from and to must be at most 100 years apart, and within the years 1678 to"
-                        + " 2261");
+                            + " 2261");
         }
         long rangeSeconds = Math.ceilDiv(range.toNanos(), 1_000_000_000L);
         long seconds = Math.ceilDiv(rangeSeconds, requested);

@@ -31,12 +31,22 @@ final class ElasticsearchProtocol implements ShipperProtocol {
     /** The answer to GET for each kind of object that a client can PUT without effect. */
     private static final Map<String, HttpRequestHandler> SETUP_OBJECTS =
             Map.of(
-                    "/_index_template", constant(200, "{\"index_templates\":[]}"),
-                    "/_component_template", constant(200, "{\"component_templates\":[]}"),
-                    "/_template", constant(200, "{}"), "/_cat/templates", constant(200, "[]"), "/_alias", constant(200, "{}"),
-                    "/_data_stream", constant(200, "{\"data_streams\":[]}"),
-                    "/_ilm/policy", constant(404, "{}"),
-                    "/_ingest/pipeline", constant(404, "{}"));
+                    "/_index_template",
+                    constant(200, "{\"index_templates\":[]}"),
+                    "/_component_template",
+                    constant(200, "{\"component_templates\":[]}"),
+                    "/_template",
+                    constant(200, "{}"),
+                    "/_cat/templates",
+                    constant(200, "[]"),
+                    "/_alias",
+                    constant(200, "{}"),
+                    "/_data_stream",
+                    constant(200, "{\"data_streams\":[]}"),
+                    "/_ilm/policy",
+                    constant(404, "{}"),
+                    "/_ingest/pipeline",
+                    constant(404, "{}"));
 
     private final IngestService ingest;
     private final Supplier<ClusterIdentity> identity;

@@ -79,11 +79,11 @@ final class MemberReconciler implements AutoCloseable {
                         .addKeyValue("reason", foreign.getMessage())
                         .log(
                                 "this node is not ready because it receives the metadata of another"
-                                    + " cluster");
+                                        + " cluster");
             }
             notReadyReason =
                     "receives the metadata of another cluster; check cluster.seeds, and see its"
-                        + " log";
+                            + " log";
         } catch (RuntimeException failure) {
             if (!failure.toString().equals(lastFailure)) {
                 log.atWarn()

@@ -152,7 +152,7 @@ class LineParserTest {
         assertThat(
                         fields(
                                 "a=1,b=\"x \\\" \\\\ \\n"
-                                    + " z=1\" (c=3) a=2 a= d=\"\" e=f=g /h=1 9i=1 j=\"k"))
+                                        + " z=1\" (c=3) a=2 a= d=\"\" e=f=g /h=1 9i=1 j=\"k"))
                 .isEqualTo(Map.of("a", "2", "b", "x \" \\ \\n z=1", "c", "3", "d", "", "e", "f=g"));
     }
 
