@@ -50,7 +50,7 @@ class ApiKeyInterceptorIT {
     @ValueSource(strings = {"", "sesam", "sesamee", "Sesame", "nex", "sesame,next"})
     void everyMethodRejectsMissingOrWrongKey(@Nullable String wrong) throws IOException {
         try (var shard = RunningShard.open(directory, KEYS, wrong)) {
-            assertThat(methods()).hasSize(11 + 7 + 5 + 4 + 1);
+            assertThat(methods()).hasSize(12 + 7 + 5 + 4 + 1);
             for (MethodDescriptor<?, ?> method : methods()) {
                 var rejected =
                         catchThrowableOfType(
@@ -90,10 +90,7 @@ class ApiKeyInterceptorIT {
                     // no metadata and holds no snapshot lease.
                     assertThat(rejected.getStatus().getCode())
                             .as(method.getFullMethodName())
-                            .isIn(
-                                    Status.Code.INVALID_ARGUMENT,
-                                    Status.Code.UNAVAILABLE,
-                                    Status.Code.NOT_FOUND);
+                            .isIn(rejectionsOf(method));
                 }
             }
             var reflection = new RunningShard.Collector<ServerReflectionResponse>();
@@ -107,6 +104,17 @@ class ApiKeyInterceptorIT {
                     .extracting("name")
                     .contains("lynse.v1.Shard");
         }
+    }
+
+    private static List<Status.Code> rejectionsOf(MethodDescriptor<?, ?> method) {
+        return switch (String.valueOf(method.getBareMethodName())) {
+            case "QueryEvents" -> List.of(Status.Code.UNIMPLEMENTED); // this node has no streams
+            default ->
+                    List.of(
+                            Status.Code.INVALID_ARGUMENT,
+                            Status.Code.UNAVAILABLE,
+                            Status.Code.NOT_FOUND);
+        };
     }
 
     private static List<MethodDescriptor<?, ?>> methods() {
