@@ -27,6 +27,7 @@
     <module>lynse-testkit</module>
     <module>lynse-proto</module>
     <module>lynse-metadata</module>
+    <module>lynse-object-store</module>
     <module>lynse-storage</module>
     <module>lynse-engine</module>
     <module>lynse-query</module>
@@ -57,6 +58,8 @@
     <google-java-format.version>1.36.1</google-java-format.version>
     <jspecify.version>1.0.0</jspecify.version>
     <aircompressor.version>3.4</aircompressor.version>
+    <aws-sdk.version>2.54.13</aws-sdk.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
     <hash4j.version>0.30.0</hash4j.version>
     <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
     <t-digest.version>3.3</t-digest.version>
@@ -94,6 +97,7 @@
     <dependencies>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-metadata</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lynse</groupId><artifactId>lynse-query</artifactId><version>${project.version}</version></dependency>

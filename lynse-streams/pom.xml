@@ -14,6 +14,7 @@
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-proto</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-storage</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-query</artifactId></dependency>
+    <dependency><groupId>io.lynse</groupId><artifactId>lynse-object-store</artifactId></dependency>
     <!-- LZ4 and Zstandard. -->
     <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId></dependency>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>

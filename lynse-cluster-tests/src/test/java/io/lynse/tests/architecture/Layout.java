@@ -41,13 +41,23 @@ record Layout(String root) {
                     Map.entry("storage", Set.of()),
                     Map.entry("engine", Set.of("storage")),
                     Map.entry("query", Set.of()),
-                    Map.entry("streams", Set.of("storage", "query")),
-                    Map.entry("http", Set.of("query")),
+                    Map.entry("objectstore", Set.of()),
+                    Map.entry("streams", Set.of("objectstore", "storage", "query")),
+                    Map.entry("http", Set.of("objectstore", "query")),
                     Map.entry(
                             "shard",
-                            Set.of("metadata", "storage", "engine", "query", "streams", "http")),
-                    Map.entry("coordinator", Set.of("metadata", "query", "http")),
-                    Map.entry("node", Set.of("metadata", "http", "shard", "coordinator")),
+                            Set.of(
+                                    "objectstore",
+                                    "metadata",
+                                    "storage",
+                                    "engine",
+                                    "query",
+                                    "streams",
+                                    "http")),
+                    Map.entry("coordinator", Set.of("objectstore", "metadata", "query", "http")),
+                    Map.entry(
+                            "node",
+                            Set.of("objectstore", "metadata", "http", "shard", "coordinator")),
                     Map.entry(
                             "bench",
                             Set.of("storage", "engine", "query", "streams", "http", "shard")),

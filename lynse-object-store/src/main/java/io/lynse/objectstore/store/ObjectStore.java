@@ -1,0 +1,61 @@
+package io.lynse.objectstore.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Immutable objects under string keys. Keys are relative to the configured prefix, and use {@code
+ * /} as their separator. Thread-safe. All methods block, retry transient failures a few times, and
+ * then throw {@link ObjectStoreException}. A failed write or deletion may still take effect.
+ */
+public interface ObjectStore extends AutoCloseable {
+    /** One element of a listing. */
+    record ObjectInfo(String key, long bytes, Instant modified) {}
+
+    /** The bytes of an upload. They are opened again for each part and each retry. */
+    interface ObjectContent {
+        /** Returns a stream that starts at the offset. */
+        InputStream open(long offset) throws IOException;
+    }
+
+    /** Stores an object. Readers see all of it or nothing. */
+    void put(String key, long bytes, ObjectContent content);
+
+    default void put(String key, byte[] content) {
+        put(
+                key,
+                content.length,
+                offset -> new ByteArrayInputStream(content, (int) offset, content.length));
+    }
+
+    /**
+     * Returns the bytes of an object from the offset to its end. The caller must close the stream.
+     */
+    InputStream get(String key, long offset);
+
+    /** Returns the objects whose keys start with the prefix, sorted by key. */
+    List<ObjectInfo> list(String prefix);
+
+    /**
+     * Returns the distinct names of the next level below a prefix that contain further levels,
+     * sorted.
+     *
+     * @param prefix empty, or ending with {@code /}
+     */
+    List<String> listDirectories(String prefix);
+
+    /** Deletes an object if it exists. */
+    void delete(String key);
+
+    /**
+     * Returns the full location of a key for messages, such as {@code s3://bucket/prefix/key}. It
+     * contains no secret.
+     */
+    String locate(String key);
+
+    @Override
+    void close();
+}

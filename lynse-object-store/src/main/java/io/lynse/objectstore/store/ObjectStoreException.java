@@ -1,0 +1,31 @@
+package io.lynse.objectstore.store;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation on the object store has failed. The message names the bucket, the key and the fix.
+ */
+public final class ObjectStoreException extends RuntimeException {
+    /** What the caller can do about a failure. */
+    public enum StoreFailure {
+        /** The object does not exist. */
+        MISSING,
+        /** The object does not match its checksum or its format. */
+        CORRUPT,
+        /** The credentials, the permissions or the bucket are wrong. An operator must act. */
+        MISCONFIGURED,
+        /** A later attempt can succeed. */
+        UNAVAILABLE
+    }
+
+    private final StoreFailure failure;
+
+    public ObjectStoreException(StoreFailure failure, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.failure = failure;
+    }
+
+    public StoreFailure failure() {
+        return failure;
+    }
+}
