@@ -48,6 +48,7 @@ import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.ShardGrpc;
+import io.lynse.wire.v1.UploadCheckpointRequest;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
 import io.lynse.wire.v1.WriteReply;
@@ -381,6 +382,22 @@ public final class ShardClient {
                 .addKeyValue("node", address)
                 .addKeyValue("folded_lsn", done.getFoldedLsn())
                 .log("checkpoint completed");
+    }
+
+    /**
+     * Waits until the object store has a checkpoint with all writes that the group has
+     * acknowledged. The upload continues after the deadline, so the call can be repeated.
+     *
+     * @return the key of the checkpoint's manifest
+     * @throws LynseException Conflict if the node has no object store, or Unavailable if the upload
+     *     failed or is still running
+     */
+    public String uploadCheckpoint(GroupFence fence, Deadline deadline) {
+        var request = UploadCheckpointRequest.newBuilder().setFence(fence.toMessage()).build();
+        return call(
+                        CallErrors.Kind.READ,
+                        () -> stubWithDeadline(deadline).uploadCheckpoint(request))
+                .getManifestKey();
     }
 
     /**
