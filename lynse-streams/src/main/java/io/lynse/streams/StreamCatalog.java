@@ -21,10 +21,14 @@ import java.util.Optional;
  *
  * @param collection the collection of all streams, or null before the first event
  * @param generationMin a manifest of this generation or a later one must exist, unless it is 0
+ * @param inventory the blocks, which are not written to the file; null if they are unknown
  */
-record StreamCatalog(@Nullable StoredCollection collection, long generationMin)
+record StreamCatalog(
+        @Nullable StoredCollection collection,
+        long generationMin,
+        @Nullable StreamInventory inventory)
         implements DatasetCatalog {
-    static final StreamCatalog EMPTY = new StreamCatalog(null, 0);
+    static final StreamCatalog EMPTY = new StreamCatalog(null, 0, StreamInventory.EMPTY);
 
     static StreamCatalog decode(CatalogState state) {
         for (CatalogCollection each : state.getCollectionsList()) {
@@ -32,7 +36,8 @@ record StreamCatalog(@Nullable StoredCollection collection, long generationMin)
                 return new StreamCatalog(
                         new StoredCollection(
                                 StoredCollection.RESERVED_ID, new Lsn(each.getCreatedLsn())),
-                        state.getStreamGenerationMin());
+                        state.getStreamGenerationMin(),
+                        null);
             }
         }
         return EMPTY;

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -167,7 +168,31 @@ public final class StreamDataset implements Dataset, EventSource {
 
     @Override
     public DatasetCatalog catalog() {
-        return new StreamCatalog(collection, Math.max(generationAtOpen, commits.generation()));
+        return new StreamCatalog(
+                collection, Math.max(generationAtOpen, commits.generation()), inventory());
+    }
+
+    private @Nullable StreamInventory inventory() {
+        List<StreamInventory.InventoryBlock> blocks =
+                table.blocks().stream()
+                        .map(
+                                block ->
+                                        new StreamInventory.InventoryBlock(
+                                                block.stream(), block.firstSequence(), List.of()))
+                        .toList();
+        var inventory = new StreamInventory(table.lastSequence(), blocks);
+        // Checked last, because closing the table empties it, and all blocks would appear expired.
+        return table.isClosed() || availability.unavailableReason() != null ? null : inventory;
+    }
+
+    /** Returns whether the replica has ever stored an event. */
+    public boolean hasStoredEvents() {
+        return collection != null;
+    }
+
+    /** Returns the number of sealed blocks that are not in the object store. */
+    public int pendingBlocks() {
+        return (int) table.blocks().stream().filter(EventBlock::sealed).count();
     }
 
     @Override

@@ -48,9 +48,18 @@ public final class ReplicaStreams {
      */
     public boolean hasStreams() {
         try {
-            return !events().catalog().storedCollections().isEmpty();
+            return events().hasStoredEvents();
         } catch (LynseException quarantined) {
             return false;
+        }
+    }
+
+    /** Returns the number of sealed blocks that are not in the object store, or 0 in quarantine. */
+    public int pendingBlocks() {
+        try {
+            return events().pendingBlocks();
+        } catch (LynseException quarantined) {
+            return 0;
         }
     }
 

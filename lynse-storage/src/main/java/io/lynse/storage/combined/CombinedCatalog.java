@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /** The catalogs of the two datasets of a {@link CombinedFormat}. */
 record CombinedCatalog(DatasetCatalog first, DatasetCatalog second) implements DatasetCatalog {
 
-    DatasetCatalog catalogOf(CollectionId id) {
+    @Override
+    public DatasetCatalog catalogOf(CollectionId id) {
         return id.equals(StoredCollection.RESERVED_ID) ? second : first;
     }
 

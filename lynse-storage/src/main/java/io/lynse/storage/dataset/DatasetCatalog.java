@@ -17,6 +17,11 @@ public interface DatasetCatalog {
     /** Returns all collections, in ascending id order. */
     List<StoredCollection> storedCollections();
 
+    /** Returns the catalog of the dataset that stores a collection. */
+    default DatasetCatalog catalogOf(CollectionId id) {
+        return this;
+    }
+
     /** Returns the settings of a collection, for the response to a retried write. */
     Optional<CollectionInfo> describe(CollectionId id);
 

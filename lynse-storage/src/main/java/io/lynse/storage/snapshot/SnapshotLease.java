@@ -9,6 +9,7 @@ import io.lynse.storage.checkpoint.Checkpoints;
 import io.lynse.storage.checkpoint.RetainedCheckpoint;
 import io.lynse.storage.dataset.CheckpointFile;
 import io.lynse.storage.dataset.CommitPin;
+import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DirectoryLayout;
 import io.lynse.storage.log.SegmentPrefix;
@@ -102,6 +103,11 @@ public final class SnapshotLease implements Checkpoints.Lease, AutoCloseable {
     /** Returns the last entry that the snapshot includes. */
     public Lsn lsn() {
         return retained.lsn();
+    }
+
+    /** Returns the catalog as of {@link #lsn}. */
+    public DatasetCatalog catalog() {
+        return retained.image().state().catalog();
     }
 
     /** Returns whether the lease has ended. */

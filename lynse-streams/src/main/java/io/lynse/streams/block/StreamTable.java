@@ -239,6 +239,14 @@ public final class StreamTable implements AutoCloseable {
         return bufferedBytes;
     }
 
+    public synchronized long lastSequence() {
+        return lastSequence;
+    }
+
+    public synchronized boolean isClosed() {
+        return closed;
+    }
+
     /** Returns the last entry that changed the streams. */
     public synchronized Lsn changedLsn() {
         return changed;

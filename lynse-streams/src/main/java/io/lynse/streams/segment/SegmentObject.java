@@ -1,0 +1,17 @@
+package io.lynse.streams.segment;
+
+/**
+ * A segment in the object store.
+ *
+ * @param key relative to the store's prefix
+ */
+public record SegmentObject(String key, SegmentDescription description) {
+    public static final int KEY_LENGTH_MAX = 1024;
+
+    public SegmentObject {
+        if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "an object key must have 1 to " + KEY_LENGTH_MAX + " characters");
+        }
+    }
+}
