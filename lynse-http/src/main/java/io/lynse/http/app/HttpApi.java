@@ -16,6 +16,7 @@ import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import jakarta.servlet.Filter;
@@ -46,7 +47,12 @@ import java.util.function.Supplier;
  * body limits.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({HttpApiSettings.class, LogApiSettings.class, TlsSettings.class})
+@EnableConfigurationProperties({
+    HttpApiSettings.class,
+    LogApiSettings.class,
+    StoreSettings.class,
+    TlsSettings.class
+})
 @Import({
     Routes.class,
     IngestRoutes.class,
@@ -154,6 +160,15 @@ public class HttpApi {
     TomcatCustomizer tomcatCustomizer(
             @Value("${lynse.http.drain-timeout:1s}") Duration drainTimeout) {
         return new TomcatCustomizer(Runtime.getRuntime().maxMemory() / 8, drainTimeout);
+    }
+
+    @Bean
+    ConfiguredStore configuredStore(StoreSettings settings, MeterRegistry registry) {
+        return new ConfiguredStore(
+                settings.location().map(store -> new MeteredObjectStore(store.open(), registry)),
+                settings.uploadInterval(),
+                settings.gracePeriod(),
+                settings.cacheSize().toBytes());
     }
 
     @Bean

@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
+import io.lynse.objectstore.store.ObjectStoreSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -212,6 +214,8 @@ public final class ServeOptions {
 
     @Mixin private final StreamOptions streams = new StreamOptions();
 
+    @Mixin private final StoreOptions store = new StoreOptions();
+
     @Option(names = "--disable-internal-rpc", description = "do not listen for gRPC")
     @Env("LYNSE_DISABLE_INTERNAL_RPC")
     private boolean disableInternalRpc;
@@ -276,6 +280,15 @@ public final class ServeOptions {
     }
 
     /**
+     * Returns the location of the object store, for use before the application starts.
+     *
+     * @throws SettingsException if a flag has an invalid value
+     */
+    public Optional<ObjectStoreSettings> objectStore() {
+        return store.validated().location();
+    }
+
+    /**
      * Returns the TLS configuration.
      *
      * @throws SettingsException if the certificate or key files cannot be used
@@ -319,6 +332,7 @@ public final class ServeOptions {
                     "--request-timeout-secs must be above 0: " + requestTimeoutSecs);
         }
         streams.springProperties();
+        store.validated();
         tls();
     }
 
@@ -359,6 +373,7 @@ public final class ServeOptions {
         properties.put("lynse.http.max-collection-vector-bytes", maxCollectionVectorBytes);
         properties.put("lynse.http.audit-log", auditLog);
         properties.putAll(streams.springProperties());
+        properties.putAll(store.springProperties());
         return properties;
     }
 

@@ -135,7 +135,7 @@ final class StreamOptions {
         return address.group(1).isEmpty() ? "0.0.0.0" + otlpListen : otlpListen;
     }
 
-    private static <T> T parsed(String flag, String text, Function<String, T> parser) {
+    static <T> T parsed(String flag, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
         } catch (IllegalArgumentException invalid) {

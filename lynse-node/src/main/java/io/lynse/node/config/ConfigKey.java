@@ -31,16 +31,19 @@ enum ConfigKey {
     REPLICATION_FACTOR("cluster.replication_factor", Use.NODE, ValueSyntax.between(1, 9)),
     PARTITION_COUNT("cluster.partition_count", Use.FLAG, ValueSyntax.between(1, 65_536)),
     RETENTION("retention", Use.FLAG, Quantities::duration),
-    S3_BUCKET("storage.s3_bucket", Use.NONE),
-    S3_REGION("storage.s3_region", Use.NONE),
-    S3_PREFIX("storage.s3_prefix", Use.NONE),
-    S3_ENDPOINT("storage.s3_endpoint", Use.NONE, ValueSyntax::httpUrl),
+    S3_BUCKET("storage.s3_bucket", Use.FLAG),
+    S3_REGION("storage.s3_region", Use.FLAG),
+    S3_PREFIX("storage.s3_prefix", Use.FLAG),
+    S3_ENDPOINT("storage.s3_endpoint", Use.FLAG, ValueSyntax::httpUrl),
     S3_FORCE_PATH_STYLE(
-            "storage.s3_force_path_style", Use.NONE, ValueSyntax.oneOf("true", "false")),
+            "storage.s3_force_path_style", Use.FLAG, ValueSyntax.oneOf("true", "false")),
+    OBJECT_STORE_DIR("storage.object_store_dir", Use.FLAG),
+    UPLOAD_INTERVAL("storage.upload_interval", Use.FLAG, Quantities::duration),
+    GC_GRACE_PERIOD("storage.gc_grace_period", Use.FLAG, Quantities::duration),
     COMPRESSION("storage.compression", Use.FLAG, ValueSyntax.oneOf("lz4", "zstd")),
     FLUSH_THRESHOLD("storage.flush_threshold", Use.FLAG, Quantities::positiveBytes),
     CACHE_MAX_BYTES("storage.cache_max_bytes", Use.FLAG, Quantities::bytes),
-    SEGMENT_CACHE_SIZE("storage.segment_cache_size", Use.NONE, Quantities::bytes),
+    SEGMENT_CACHE_SIZE("storage.segment_cache_size", Use.FLAG, Quantities::bytes),
     MAX_CONCURRENT("query.max_concurrent", Use.FLAG, ValueSyntax.between(1, 1_000_000)),
     ES_VERSION("ingest.es_compat.advertised_version", Use.FLAG),
     OTLP_LISTEN("ingest.otlp.http_listen", Use.FLAG, ValueSyntax::listenOrOff);
@@ -50,9 +53,7 @@ enum ConfigKey {
         /** {@link NodeConfig} interprets the value. */
         NODE,
         /** The value is the default of the flag whose name is the path of the key. */
-        FLAG,
-        /** The value is only validated, because its feature does not exist yet. */
-        NONE
+        FLAG
     }
 
     final String path;

@@ -8,7 +8,6 @@ import io.lynse.node.config.YamlFile.Entry;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.Set;
  * @param flagDefaults the values for flags that are not on the command line, by flag name with
  *     underscores; may contain API keys
  * @param cluster the {@code cluster} block, or null for a single node
- * @param warnings one line for each unknown key, and one for all keys that have no effect
+ * @param warnings one line for each unknown key
  */
 public record NodeConfig(
         Map<String, String> flagDefaults, @Nullable ClusterBlock cluster, List<String> warnings) {
@@ -82,11 +81,9 @@ public record NodeConfig(
         Map<ConfigKey, String> values = validatedValues(file, environment);
 
         var flags = new HashMap<String, String>();
-        var unused = new ArrayList<String>();
         values.forEach(
                 (key, text) -> {
                     if (key.use == ConfigKey.Use.FLAG) flags.put(key.path.replace('.', '_'), text);
-                    if (key.use == ConfigKey.Use.NONE) unused.add(key.path);
                 });
         HostPort listen = HostPort.parseListen(values.getOrDefault(ConfigKey.LISTEN, LISTEN));
         flags.put("host", listen.host());
@@ -98,18 +95,12 @@ public record NodeConfig(
                         ? home + dataDir.substring(1)
                         : dataDir);
 
-        var warnings = new ArrayList<>(file.warnings());
-        if (!unused.isEmpty()) {
-            warnings.add(
-                    "these keys have no effect yet, because this version has no S3 support: "
-                            + String.join(", ", unused));
-        }
         boolean clustered =
                 file.has("cluster")
                         || values.keySet().stream()
                                 .anyMatch(key -> key.path.startsWith("cluster."));
         return new NodeConfig(
-                flags, clustered ? cluster(name, values, file.warnings()) : null, warnings);
+                flags, clustered ? cluster(name, values, file.warnings()) : null, file.warnings());
     }
 
     private static Map<ConfigKey, String> validatedValues(

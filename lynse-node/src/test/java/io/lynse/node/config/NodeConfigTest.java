@@ -135,11 +135,7 @@ class NodeConfigTest {
                 .isEqualTo(
                         new ClusterBlock(
                                 "node-1", Set.of(HostRole.values()), seeds, 9400, null, "", 12, 3));
-        assertThat(config.warnings())
-                .singleElement()
-                .asString()
-                .contains("storage.s3_bucket")
-                .doesNotContain("retention", "query.max_concurrent");
+        assertThat(config.warnings()).isEmpty();
     }
 
     @ParameterizedTest

@@ -25,6 +25,16 @@ public final class ObjectStoreException extends RuntimeException {
         this.failure = failure;
     }
 
+    static ObjectStoreException missing(String location, Throwable cause) {
+        return new ObjectStoreException(
+                StoreFailure.MISSING,
+                "The object "
+                        + location
+                        + " does not exist. Check the configured location. If the object was"
+                        + " deleted, restore it from a copy of the store.",
+                cause);
+    }
+
     public StoreFailure failure() {
         return failure;
     }

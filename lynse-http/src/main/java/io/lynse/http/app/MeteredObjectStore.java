@@ -1,0 +1,81 @@
+package io.lynse.http.app;
+
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/**
+ * Counts and times the operations of an object store. An operation includes its retries, parts and
+ * pages. A download is timed until its response begins.
+ */
+record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements ObjectStore {
+
+    @Override
+    public void put(String key, long bytes, ObjectContent content) {
+        run("put", () -> store.put(key, bytes, content));
+    }
+
+    @Override
+    public InputStream get(String key, long offset) {
+        return call("get", () -> store.get(key, offset));
+    }
+
+    @Override
+    public List<ObjectInfo> list(String prefix) {
+        return call("list", () -> store.list(prefix));
+    }
+
+    @Override
+    public List<String> listDirectories(String prefix) {
+        return call("list", () -> store.listDirectories(prefix));
+    }
+
+    @Override
+    public void delete(String key) {
+        run("delete", () -> store.delete(key));
+    }
+
+    @Override
+    public String locate(String key) {
+        return store.locate(key);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+
+    private void run(String operation, Runnable request) {
+        call(
+                operation,
+                () -> {
+                    request.run();
+                    return true;
+                });
+    }
+
+    private <T> T call(String operation, Supplier<T> request) {
+        Timer.Sample start = Timer.start(registry);
+        String outcome = "error";
+        try {
+            T result = request.get();
+            outcome = "ok";
+            return result;
+        } catch (ObjectStoreException failed) {
+            outcome = failed.failure().name().toLowerCase(Locale.ROOT);
+            throw failed;
+        } finally {
+            start.stop(
+                    Timer.builder("lynse.object.store.requests")
+                            .description("Operations on the object store")
+                            .tags("operation", operation, "outcome", outcome)
+                            .register(registry));
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.lynse.objectstore.store;
+
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+
+import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.Optional;
+
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * Translates the failures of the AWS SDK into messages that state the fix. A message quotes the
+ * server's error code but not its text, which can repeat parts of the request's credentials.
+ */
+final class S3Errors {
+
+    private record Diagnosis(StoreFailure failure, String text) {}
+
+    private static final class CredentialsUnavailable extends RuntimeException {
+        CredentialsUnavailable(RuntimeException cause) {
+            super("cannot load AWS credentials", cause);
+        }
+    }
+
+    private S3Errors() {}
+
+    /** Returns a provider whose failures {@link #explain} can distinguish from network errors. */
+    static AwsCredentialsProvider markingFailures(AwsCredentialsProvider provider) {
+        return () -> {
+            try {
+                return provider.resolveCredentials();
+            } catch (RuntimeException failed) {
+                throw SdkClientException.create(
+                        "cannot sign the request", new CredentialsUnavailable(failed));
+            }
+        };
+    }
+
+    static ObjectStoreException explain(
+            S3Bucket settings, String action, String location, RuntimeException failed) {
+        Diagnosis diagnosis;
+        if (failed instanceof AwsServiceException response) {
+            if (code(response).equals("NoSuchKey")) {
+                return ObjectStoreException.missing(location, failed);
+            }
+            diagnosis = ofResponse(settings, response);
+        } else {
+            diagnosis = ofClientFailure(settings, failed);
+        }
+        return new ObjectStoreException(
+                diagnosis.failure(),
+                "Cannot " + action + " " + location + ": " + diagnosis.text(),
+                failed);
+    }
+
+    private static Diagnosis ofResponse(S3Bucket settings, AwsServiceException response) {
+        String code = code(response);
+        int status = response.statusCode();
+        String detail = " (HTTP " + (status + " " + code).strip() + "). ";
+        return switch (code) {
+            case "NoSuchBucket" ->
+                    misconfigured(
+                            "the bucket does not exist"
+                                    + detail
+                                    + "Create it, or correct storage.s3_bucket.");
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
+                    misconfigured(
+                            "the server rejected the credentials"
+                                    + detail
+                                    + "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and"
+                                    + " AWS_SESSION_TOKEN, or the node's IAM role.");
+            case "PermanentRedirect",
+                    "AuthorizationHeaderMalformed",
+                    "IllegalLocationConstraintException",
+                    "InvalidRegion" ->
+                    misconfigured(
+                            "the bucket is not in region "
+                                    + settings.region()
+                                    + detail
+                                    + "Set storage.s3_region to "
+                                    + bucketRegion(response).orElse("the bucket's region")
+                                    + ".");
+            case "RequestTimeTooSkewed" ->
+                    misconfigured(
+                            "this node's clock differs from the server's"
+                                    + detail
+                                    + "Synchronize the clock.");
+            case "RequestTimeout", "BadDigest", "IncompleteBody", "NoSuchUpload" ->
+                    unavailable("the transfer failed" + detail + "Check the network and retry.");
+            default -> ofStatus(settings, status, detail);
+        };
+    }
+
+    private static Diagnosis ofStatus(S3Bucket settings, int status, String detail) {
+        if (status == 401 || status == 403) {
+            return misconfigured(
+                    "access is denied"
+                            + detail
+                            + "Check the credentials, and allow s3:ListBucket, s3:GetObject,"
+                            + " s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload.");
+        }
+        if (status >= 500 || status == 408 || status == 409 || status == 429) {
+            return unavailable(
+                    server(settings)
+                            + " is failing or overloaded"
+                            + detail
+                            + "Check the server's health and free space.");
+        }
+        return misconfigured(
+                server(settings)
+                        + " rejected the request"
+                        + detail
+                        + "Check storage.s3_endpoint, storage.s3_region and"
+                        + " storage.s3_force_path_style.");
+    }
+
+    private static Diagnosis ofClientFailure(S3Bucket settings, RuntimeException failed) {
+        Throwable root = failed;
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CredentialsUnavailable) {
+                return misconfigured(
+                        "no AWS credentials were found. Set AWS_ACCESS_KEY_ID and"
+                                + " AWS_SECRET_ACCESS_KEY, or give the node an IAM role.");
+            }
+            if (cause instanceof SSLHandshakeException) {
+                return unavailable(
+                        "the TLS handshake with %s failed: %s. Check storage.s3_endpoint, and that"
+                                        .formatted(server(settings), cause.getMessage())
+                                + " the JVM's trust store has the server's CA.");
+            }
+            root = cause;
+        }
+        boolean bucketInHostName = settings.endpoint() != null && !settings.forcePathStyle();
+        String fix =
+                root instanceof UnknownHostException && bucketInHostName
+                        ? "Most S3-compatible servers need storage.s3_force_path_style: true."
+                        : "Check storage.s3_endpoint, the network, and that the server is running.";
+        return unavailable(
+                "no valid response from " + server(settings) + " (" + root + "). " + fix);
+    }
+
+    private static String server(S3Bucket settings) {
+        return Objects.toString(settings.endpoint(), "AWS S3 in " + settings.region());
+    }
+
+    private static String code(AwsServiceException response) {
+        return Optional.ofNullable(response.awsErrorDetails())
+                .map(AwsErrorDetails::errorCode)
+                .orElse("");
+    }
+
+    private static Optional<String> bucketRegion(AwsServiceException response) {
+        return Optional.ofNullable(response.awsErrorDetails())
+                .map(AwsErrorDetails::sdkHttpResponse)
+                .flatMap(http -> http.firstMatchingHeader("x-amz-bucket-region"));
+    }
+
+    private static Diagnosis misconfigured(String text) {
+        return new Diagnosis(StoreFailure.MISCONFIGURED, text);
+    }
+
+    private static Diagnosis unavailable(String text) {
+        return new Diagnosis(StoreFailure.UNAVAILABLE, text);
+    }
+}

@@ -1,0 +1,329 @@
+package io.lynse.objectstore.store;
+
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+import io.lynse.objectstore.store.ObjectStoreSettings.S3Bucket;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
+import software.amazon.awssdk.utils.Md5Utils;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * An object store in an S3 bucket. Each uploaded part is buffered and sent with a Content-MD5
+ * header, which every S3-compatible server verifies. The SDK's trailing checksums are disabled,
+ * because many of those servers reject them.
+ */
+public final class S3ObjectStore implements ObjectStore {
+
+    /** A larger object is uploaded in parts. */
+    static final int PART_BYTES = 8 << 20;
+
+    private static final int PARTS_MAX = 10_000; // the limit of S3
+    private static final int BUFFERED_MIB_MAX = 32;
+    private static final int ATTEMPTS = 3;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The limit for a request with all its attempts. A download's body is not included. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration CALL_TIMEOUT_PER_MIB = Duration.ofSeconds(4);
+
+    private final S3Bucket settings;
+    private final AwsCredentialsProvider credentials;
+    private final int pageSize;
+    private final S3Client client;
+    private final Semaphore bufferMib = new Semaphore(BUFFERED_MIB_MAX, true);
+
+    /** Uses the standard credential chain of the AWS SDK. */
+    public S3ObjectStore(S3Bucket settings) {
+        this(settings, DefaultCredentialsProvider.builder().build(), 1_000);
+    }
+
+    S3ObjectStore(S3Bucket settings, AwsCredentialsProvider credentials, int pageSize) {
+        this.settings = settings;
+        this.credentials = credentials;
+        this.pageSize = pageSize;
+        S3ClientBuilder builder =
+                S3Client.builder()
+                        .region(Region.of(settings.region()))
+                        .credentialsProvider(S3Errors.markingFailures(credentials))
+                        .forcePathStyle(settings.forcePathStyle())
+                        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                        // With 100-continue, HttpURLConnection discards the body of an error.
+                        .serviceConfiguration(
+                                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+                        .httpClientBuilder(
+                                UrlConnectionHttpClient.builder()
+                                        .connectionTimeout(CONNECT_TIMEOUT)
+                                        .socketTimeout(READ_TIMEOUT))
+                        .overrideConfiguration(
+                                all ->
+                                        all.apiCallTimeout(CALL_TIMEOUT)
+                                                .retryStrategy(
+                                                        AwsRetryStrategy.standardRetryStrategy()
+                                                                .toBuilder()
+                                                                .maxAttempts(ATTEMPTS)
+                                                                .build()));
+        if (settings.endpoint() != null) builder.endpointOverride(settings.endpoint());
+        client = builder.build();
+    }
+
+    @Override
+    public void put(String key, long bytes, ObjectContent content) {
+        if (bytes > PART_BYTES) {
+            call("write", key, () -> putInParts(key, bytes, content));
+            return;
+        }
+        PutObjectRequest.Builder request =
+                PutObjectRequest.builder()
+                        .bucket(settings.bucket())
+                        .key(fullKey(key))
+                        .overrideConfiguration(timeoutFor(bytes));
+        Function<byte[], Object> send =
+                part ->
+                        client.putObject(
+                                request.contentMD5(Md5Utils.md5AsBase64(part)).build(), body(part));
+        call("write", key, () -> withPart(key, content, 0, bytes, send));
+    }
+
+    private Object putInParts(String key, long bytes, ObjectContent content) {
+        String fullKey = fullKey(key);
+        String uploadId =
+                client.createMultipartUpload(r -> r.bucket(settings.bucket()).key(fullKey))
+                        .uploadId();
+        try {
+            long partBytes = Math.max(PART_BYTES, Math.ceilDiv(bytes, PARTS_MAX));
+            var parts = new ArrayList<CompletedPart>();
+            for (long offset = 0; offset < bytes; offset += partBytes) {
+                int number = parts.size() + 1;
+                parts.add(
+                        withPart(
+                                key,
+                                content,
+                                offset,
+                                Math.min(partBytes, bytes - offset),
+                                part -> uploadPart(fullKey, uploadId, number, part)));
+            }
+            return client.completeMultipartUpload(
+                    CompleteMultipartUploadRequest.builder()
+                            .bucket(settings.bucket())
+                            .key(fullKey)
+                            .uploadId(uploadId)
+                            .multipartUpload(upload -> upload.parts(parts))
+                            .overrideConfiguration(timeoutFor(partBytes))
+                            .build());
+        } catch (RuntimeException failed) {
+            abort(fullKey, uploadId, failed);
+            throw failed;
+        }
+    }
+
+    private CompletedPart uploadPart(String fullKey, String uploadId, int number, byte[] part) {
+        UploadPartRequest request =
+                UploadPartRequest.builder()
+                        .bucket(settings.bucket())
+                        .key(fullKey)
+                        .uploadId(uploadId)
+                        .partNumber(number)
+                        .contentMD5(Md5Utils.md5AsBase64(part))
+                        .overrideConfiguration(timeoutFor(part.length))
+                        .build();
+        String etag = client.uploadPart(request, body(part)).eTag();
+        return CompletedPart.builder().partNumber(number).eTag(etag).build();
+    }
+
+    /** Frees the uploaded parts. The SDK sends no request from an interrupted thread. */
+    private void abort(String fullKey, String uploadId, RuntimeException reason) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            client.abortMultipartUpload(
+                    AbortMultipartUploadRequest.builder()
+                            .bucket(settings.bucket())
+                            .key(fullKey)
+                            .uploadId(uploadId)
+                            .overrideConfiguration(r -> r.apiCallTimeout(CONNECT_TIMEOUT))
+                            .build());
+        } catch (RuntimeException failed) {
+            reason.addSuppressed(failed);
+        } finally {
+            if (interrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Reads a part into memory and sends it. Waits while other uploads use the buffer budget. */
+    private <T> T withPart(
+            String key, ObjectContent content, long offset, long bytes, Function<byte[], T> send) {
+        int mib = (int) Math.min(bytes >> 20, BUFFERED_MIB_MAX);
+        try {
+            // A fair semaphore would queue even a request for no permits.
+            if (mib > 0) bufferMib.acquire(mib);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new ObjectStoreException(
+                    StoreFailure.UNAVAILABLE,
+                    "The upload of " + locate(key) + " was interrupted.",
+                    interrupted);
+        }
+        try {
+            var part = new byte[Math.toIntExact(bytes)];
+            try (var source = new ContentReader(locate(key), content, offset)) {
+                source.readFully(part, part.length);
+            }
+            return send.apply(part);
+        } finally {
+            bufferMib.release(mib);
+        }
+    }
+
+    /** Avoids the copy that {@link RequestBody#fromBytes} makes. */
+    private static RequestBody body(byte[] part) {
+        return RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(part), part.length, "application/octet-stream");
+    }
+
+    private static AwsRequestOverrideConfiguration timeoutFor(long bytes) {
+        return AwsRequestOverrideConfiguration.builder()
+                .apiCallTimeout(CALL_TIMEOUT.plus(CALL_TIMEOUT_PER_MIB.multipliedBy(bytes >> 20)))
+                .build();
+    }
+
+    @Override
+    public InputStream get(String key, long offset) {
+        if (offset < 0) throw new IllegalArgumentException("negative offset: " + offset);
+        return new ResumingDownload(
+                locate(key), offset, from -> call("read", key, () -> download(key, from)));
+    }
+
+    private ResumingDownload.DownloadBody download(String key, long offset) {
+        GetObjectRequest.Builder request =
+                GetObjectRequest.builder().bucket(settings.bucket()).key(fullKey(key));
+        if (offset > 0) request.range("bytes=" + offset + "-");
+        try {
+            ResponseInputStream<GetObjectResponse> in = client.getObject(request.build());
+            long bytes = Objects.requireNonNullElse(in.response().contentLength(), 0L);
+            return new ResumingDownload.DownloadBody(in, bytes);
+        } catch (S3Exception failed) {
+            if (failed.statusCode() != 416) throw failed;
+            // The offset is at or beyond the end of the object.
+            return new ResumingDownload.DownloadBody(InputStream.nullInputStream(), 0);
+        }
+    }
+
+    @Override
+    public List<ObjectInfo> list(String prefix) {
+        ListObjectsV2Request request = listing(ObjectKeys.checkPrefix(prefix)).build();
+        return call(
+                "list",
+                prefix,
+                () ->
+                        client.listObjectsV2Paginator(request).contents().stream()
+                                .map(this::info)
+                                // Other tools create markers for folders, such as "a/".
+                                .filter(object -> ObjectKeys.isValid(object.key()))
+                                .sorted(Comparator.comparing(ObjectInfo::key))
+                                .toList());
+    }
+
+    private ObjectInfo info(S3Object object) {
+        return new ObjectInfo(
+                object.key().substring(settings.prefix().length()),
+                object.size(),
+                object.lastModified());
+    }
+
+    @Override
+    public List<String> listDirectories(String prefix) {
+        ListObjectsV2Request request =
+                listing(ObjectKeys.checkDirectory(prefix)).delimiter("/").build();
+        int start = request.prefix().length();
+        return call(
+                "list",
+                prefix,
+                () ->
+                        client.listObjectsV2Paginator(request).commonPrefixes().stream()
+                                .map(common -> common.prefix())
+                                .map(path -> path.substring(start, path.length() - 1))
+                                .filter(ObjectKeys::isValid)
+                                .distinct()
+                                .sorted()
+                                .toList());
+    }
+
+    private ListObjectsV2Request.Builder listing(String prefix) {
+        return ListObjectsV2Request.builder()
+                .bucket(settings.bucket())
+                .prefix(settings.prefix() + prefix)
+                .maxKeys(pageSize);
+    }
+
+    @Override
+    public void delete(String key) {
+        DeleteObjectRequest request =
+                DeleteObjectRequest.builder().bucket(settings.bucket()).key(fullKey(key)).build();
+        try {
+            call("delete", key, () -> client.deleteObject(request));
+        } catch (ObjectStoreException failed) {
+            // Unlike AWS, some servers report the deletion of a missing object as an error.
+            if (failed.failure() != StoreFailure.MISSING) throw failed;
+        }
+    }
+
+    @Override
+    public String locate(String key) {
+        return "s3://" + settings.bucket() + "/" + settings.prefix() + key;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        if (credentials instanceof SdkAutoCloseable closeable) closeable.close();
+    }
+
+    private String fullKey(String key) {
+        return settings.prefix() + ObjectKeys.checkKey(key);
+    }
+
+    private <T> T call(String action, String key, Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (SdkException | UncheckedIOException failed) {
+            throw S3Errors.explain(settings, action, locate(key), failed);
+        }
+    }
+}
