@@ -1,0 +1,37 @@
+package io.lynse.objectstore.layout;
+
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
+
+/** The meaning of a key, as {@link BucketLayout#parse} returns it. */
+public sealed interface BucketKey {
+    String cluster();
+
+    /** The key of an object that the primary of one epoch has written. */
+    sealed interface GroupKey extends BucketKey {
+        ShardGroupId group();
+
+        Epoch epoch();
+    }
+
+    record ImageKey(String cluster, long metaEpoch) implements BucketKey {}
+
+    record BackupKey(String cluster, String name) implements BucketKey {}
+
+    record RestorePlanKey(String cluster) implements BucketKey {}
+
+    record ManifestKey(String cluster, ShardGroupId group, Epoch epoch, long serial)
+            implements GroupKey {}
+
+    /**
+     * @param serial the serial of the upload that wrote the file
+     */
+    record FileKey(String cluster, ShardGroupId group, Epoch epoch, long serial)
+            implements GroupKey {}
+
+    /**
+     * @param firstSequence the first sequence number of the block that the segment belongs to
+     */
+    record BlockKey(String cluster, ShardGroupId group, Epoch epoch, long firstSequence)
+            implements GroupKey {}
+}

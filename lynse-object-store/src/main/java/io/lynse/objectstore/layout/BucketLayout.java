@@ -1,0 +1,241 @@
+package io.lynse.objectstore.layout;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketKey.BackupKey;
+import io.lynse.objectstore.layout.BucketKey.BlockKey;
+import io.lynse.objectstore.layout.BucketKey.FileKey;
+import io.lynse.objectstore.layout.BucketKey.ImageKey;
+import io.lynse.objectstore.layout.BucketKey.ManifestKey;
+import io.lynse.objectstore.layout.BucketKey.RestorePlanKey;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Builds and parses all keys. Keys are relative to the configured prefix.
+ *
+ * <pre>
+ * CLUSTER/images/META_EPOCH
+ * CLUSTER/backups/NAME
+ * CLUSTER/restore-plan
+ * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
+ * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-PATH
+ * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID.seg
+ * </pre>
+ *
+ * Decimal numbers have 19 digits, so keys sort numerically. Names are percent-encoded, so a name is
+ * always exactly one level of a key.
+ */
+public final class BucketLayout {
+    /** The only group of a standalone node. */
+    public static final ShardGroupId STANDALONE_GROUP = new ShardGroupId("standalone");
+
+    private static final int DIGITS = 19;
+    // File systems limit a name to 255 bytes, and the directory store maps each level to a name.
+    private static final int ENCODED_NAME_LENGTH_MAX = 220;
+    private static final Pattern BACKUP_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+    private static final HexFormat HEX = HexFormat.of();
+    private static final HexFormat UPPER_HEX = HEX.withUpperCase();
+
+    private BucketLayout() {}
+
+    public static String clusterPrefix(String cluster) {
+        return encodeName(cluster) + "/";
+    }
+
+    public static String imagesPrefix(String cluster) {
+        return clusterPrefix(cluster) + "images/";
+    }
+
+    public static String image(String cluster, long metaEpoch) {
+        return imagesPrefix(cluster) + digits(metaEpoch);
+    }
+
+    public static String backupsPrefix(String cluster) {
+        return clusterPrefix(cluster) + "backups/";
+    }
+
+    /**
+     * @throws LynseException InvalidArgument if the name is invalid
+     */
+    public static String backup(String cluster, String name) {
+        return backupsPrefix(cluster) + requireBackupName(name);
+    }
+
+    /**
+     * Returns the name if it is a valid backup name.
+     *
+     * @throws LynseException InvalidArgument otherwise
+     */
+    public static String requireBackupName(String name) {
+        if (BACKUP_NAME.matcher(name).matches()) return name;
+        throw new LynseException(
+                LynseError.invalid(
+                        "name",
+                        "a backup name must have 1 to 100 ASCII letters, digits, dots, hyphens or"
+                                + " underscores, and must start with a letter or a digit"));
+    }
+
+    public static String restorePlan(String cluster) {
+        return clusterPrefix(cluster) + "restore-plan";
+    }
+
+    public static String groupsPrefix(String cluster) {
+        return clusterPrefix(cluster) + "groups/";
+    }
+
+    public static String groupPrefix(String cluster, ShardGroupId group) {
+        return groupsPrefix(cluster) + encodeName(group.value()) + "/";
+    }
+
+    public static String epochPrefix(String cluster, ShardGroupId group, Epoch epoch) {
+        return groupPrefix(cluster, group) + "e" + digits(epoch.value()) + "/";
+    }
+
+    public static String manifestsPrefix(String cluster, ShardGroupId group, Epoch epoch) {
+        return epochPrefix(cluster, group, epoch) + "manifests/";
+    }
+
+    public static String manifest(String cluster, ShardGroupId group, Epoch epoch, long serial) {
+        return manifestsPrefix(cluster, group, epoch) + digits(serial);
+    }
+
+    /**
+     * Returns the key of a checkpoint file. The key contains the checksum, because a standalone
+     * node reuses an epoch if no object of that epoch is visible at its start. A late PUT from
+     * before the restart then cannot replace a file with other contents.
+     */
+    public static String file(
+            String cluster, ShardGroupId group, Epoch epoch, long serial, SnapshotFile file) {
+        return epochPrefix(cluster, group, epoch)
+                + "files/"
+                + digits(serial)
+                + "-"
+                + HEX.toHexDigits(file.crc32())
+                + "-"
+                + encodeName(file.path().replace('/', '-'));
+    }
+
+    /**
+     * Returns the key of one segment of a sealed block. The stream is not part of the key, because
+     * the first sequence number identifies a block within its group.
+     *
+     * @param epoch the epoch of the primary that uploads the segment
+     * @param firstSequence the first sequence number of the block, not of the segment
+     * @param segmentId the random id of the segment file, which identifies its contents
+     */
+    public static String blockSegment(
+            String cluster, ShardGroupId group, Epoch epoch, long firstSequence, long segmentId) {
+        return epochPrefix(cluster, group, epoch)
+                + "blocks/"
+                + digits(firstSequence)
+                + "-"
+                + HEX.toHexDigits(segmentId)
+                + ".seg";
+    }
+
+    /** Returns the meaning of a key, or nothing if the key is not part of the layout. */
+    public static Optional<BucketKey> parse(String key) {
+        String[] levels = key.split("/", -1);
+        try {
+            String cluster = decodeName(levels[0]);
+            if (levels.length == 2 && levels[1].equals("restore-plan")) {
+                return Optional.of(new RestorePlanKey(cluster));
+            }
+            if (levels.length == 3 && levels[1].equals("images")) {
+                return Optional.of(new ImageKey(cluster, number(levels[2])));
+            }
+            if (levels.length == 3
+                    && levels[1].equals("backups")
+                    && BACKUP_NAME.matcher(levels[2]).matches()) {
+                return Optional.of(new BackupKey(cluster, levels[2]));
+            }
+            if (levels.length != 6 || !levels[1].equals("groups")) return Optional.empty();
+            var group = new ShardGroupId(decodeName(levels[2]));
+            Epoch epoch = decodeEpoch(levels[3]);
+            String name = levels[5];
+            return switch (levels[4]) {
+                case "manifests" ->
+                        Optional.of(new ManifestKey(cluster, group, epoch, number(name)));
+                case "files" ->
+                        Optional.of(new FileKey(cluster, group, epoch, leadingNumber(name)));
+                case "blocks" ->
+                        Optional.of(new BlockKey(cluster, group, epoch, leadingNumber(name)));
+                default -> Optional.empty();
+            };
+        } catch (IllegalArgumentException notInLayout) {
+            return Optional.empty();
+        }
+    }
+
+    private static String encodeName(String name) {
+        var encoded = new StringBuilder();
+        for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
+            if (isUnreserved(each) || (each == '.' && !encoded.isEmpty())) {
+                encoded.append((char) each);
+            } else {
+                encoded.append('%').append(UPPER_HEX.toHexDigits(each));
+            }
+        }
+        if (encoded.isEmpty() || encoded.length() > ENCODED_NAME_LENGTH_MAX) {
+            throw new IllegalArgumentException(
+                    "the name '"
+                            + name
+                            + "' cannot be used in the object store: it must have 1 to "
+                            + ENCODED_NAME_LENGTH_MAX
+                            + " characters after percent-encoding");
+        }
+        return encoded.toString();
+    }
+
+    private static boolean isUnreserved(byte c) {
+        return (c >= 'a' && c <= 'z')
+                || (c >= 'A' && c <= 'Z')
+                || (c >= '0' && c <= '9')
+                || c == '-'
+                || c == '_';
+    }
+
+    /**
+     * @throws IllegalArgumentException if the level is not the canonical encoding of a name
+     */
+    static String decodeName(String level) {
+        String name = URLDecoder.decode(level, StandardCharsets.UTF_8);
+        if (!encodeName(name).equals(level)) throw new IllegalArgumentException(level);
+        return name;
+    }
+
+    /**
+     * @throws IllegalArgumentException if the level is not an epoch
+     */
+    static Epoch decodeEpoch(String level) {
+        if (!level.startsWith("e")) throw new IllegalArgumentException(level);
+        return new Epoch(number(level.substring(1)));
+    }
+
+    private static String digits(long number) {
+        if (number < 0) {
+            throw new IllegalArgumentException("a number in a key must not be negative: " + number);
+        }
+        String digits = Long.toString(number);
+        return "0".repeat(DIGITS - digits.length()) + digits;
+    }
+
+    private static long number(String text) {
+        long number = Long.parseLong(text);
+        if (!digits(number).equals(text)) throw new IllegalArgumentException(text);
+        return number;
+    }
+
+    private static long leadingNumber(String name) {
+        if (name.indexOf('-') != DIGITS) throw new IllegalArgumentException(name);
+        return number(name.substring(0, DIGITS));
+    }
+}

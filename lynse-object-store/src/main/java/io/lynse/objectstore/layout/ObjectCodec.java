@@ -1,0 +1,321 @@
+package io.lynse.objectstore.layout;
+
+import com.google.protobuf.ByteString;
+
+import io.lynse.error.LynseException;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+
+/**
+ * The formats of the objects that describe a bucket's contents. Numbers are big-endian, and have 8
+ * bytes unless a size is given. A time is in Unix milliseconds. A list {@code [ ]} starts with its
+ * length in 4 bytes. Text (UTF-8) and bytes start with their length in 4 bytes.
+ *
+ * <pre>
+ * object   = magic:8 version:4 body crc32c:4       the checksum covers all bytes before it
+ * manifest = cluster:text group:text epoch serial lsn completeUntil lastSequence [file] [block]
+ * file     = path:text bytes checksummedBytes crc32:4 key:text
+ * block    = stream:text firstSequence [segment]
+ * segment  = key:text bytes crc32:4
+ * image    = cluster:text metaEpoch created kind:4 [group:text] content:bytes
+ * backup   = cluster:text name:text created [image object:bytes] [manifest object:bytes]
+ * plan     = cluster:text created (backup object):bytes
+ * </pre>
+ *
+ * Embedded objects have their own magic and version, so each format can change independently.
+ */
+final class ObjectCodec {
+    private static final String MANIFEST = "LYNSEMAN";
+    private static final String IMAGE = "LYNSEIMG";
+    private static final String BACKUP = "LYNSEBAK";
+    private static final String RESTORE_PLAN = "LYNSERST";
+    private static final int MAGIC_BYTES = 8;
+    private static final int VERSION = 1;
+    private static final int CLUSTER_JSON = 1;
+    private static final int EQUAL_NODES = 2;
+
+    private ObjectCodec() {}
+
+    static byte[] encode(StoredManifest manifest) {
+        var out = new ObjectOutput(MANIFEST);
+        out.text(manifest.cluster());
+        out.text(manifest.group().value());
+        out.int64(manifest.epoch().value());
+        out.int64(manifest.serial());
+        out.int64(manifest.lsn().value());
+        out.int64(manifest.completeUntil().toEpochMilli());
+        out.int64(manifest.lastSequence());
+        out.list(manifest.files(), file -> write(file, out));
+        out.list(manifest.blocks(), block -> write(block, out));
+        return out.finish();
+    }
+
+    private static void write(ManifestFile file, ObjectOutput out) {
+        out.text(file.file().path());
+        out.int64(file.file().bytes());
+        out.int64(file.file().checksummedBytes());
+        out.int32(file.file().crc32());
+        out.text(file.key());
+    }
+
+    private static void write(ManifestBlock block, ObjectOutput out) {
+        out.text(block.stream());
+        out.int64(block.firstSequence());
+        out.list(
+                block.segments(),
+                segment -> {
+                    out.text(segment.key());
+                    out.int64(segment.bytes());
+                    out.int32(segment.crc32());
+                });
+    }
+
+    static StoredManifest decodeManifest(byte[] bytes, String location) {
+        return decode(
+                MANIFEST,
+                bytes,
+                location,
+                in ->
+                        new StoredManifest(
+                                text(in),
+                                new ShardGroupId(text(in)),
+                                new Epoch(in.getLong()),
+                                in.getLong(),
+                                new Lsn(in.getLong()),
+                                time(in),
+                                in.getLong(),
+                                list(in, () -> file(in)),
+                                list(in, () -> block(in))));
+    }
+
+    private static ManifestFile file(ByteBuffer in) {
+        return new ManifestFile(
+                new SnapshotFile(text(in), in.getLong(), in.getLong(), in.getInt()), text(in));
+    }
+
+    private static ManifestBlock block(ByteBuffer in) {
+        return new ManifestBlock(
+                text(in),
+                in.getLong(),
+                list(in, () -> new ManifestSegment(text(in), in.getLong(), in.getInt())));
+    }
+
+    static byte[] encode(StoredImage image) {
+        var out = new ObjectOutput(IMAGE);
+        out.text(image.cluster());
+        out.int64(image.metaEpoch());
+        out.int64(image.created().toEpochMilli());
+        out.int32(image.kind() == DeploymentKind.EQUAL_NODES ? EQUAL_NODES : CLUSTER_JSON);
+        out.list(image.groups(), group -> out.text(group.value()));
+        out.bytes(image.content().toByteArray());
+        return out.finish();
+    }
+
+    static StoredImage decodeImage(byte[] bytes, String location) {
+        return decode(
+                IMAGE,
+                bytes,
+                location,
+                in ->
+                        new StoredImage(
+                                text(in),
+                                in.getLong(),
+                                time(in),
+                                kind(in.getInt()),
+                                list(in, () -> new ShardGroupId(text(in))),
+                                ByteString.copyFrom(bytes(in))));
+    }
+
+    private static DeploymentKind kind(int code) {
+        return switch (code) {
+            case CLUSTER_JSON -> DeploymentKind.CLUSTER_JSON;
+            case EQUAL_NODES -> DeploymentKind.EQUAL_NODES;
+            default -> throw new IllegalArgumentException("unknown deployment kind " + code);
+        };
+    }
+
+    static byte[] encode(StoredBackup backup) {
+        var out = new ObjectOutput(BACKUP);
+        out.text(backup.cluster());
+        out.text(backup.name());
+        out.int64(backup.created().toEpochMilli());
+        StoredImage image = backup.image();
+        out.list(image == null ? List.<byte[]>of() : List.of(encode(image)), out::bytes);
+        out.list(backup.manifests(), manifest -> out.bytes(encode(manifest)));
+        return out.finish();
+    }
+
+    static StoredBackup decodeBackup(byte[] bytes, String location) {
+        return decode(
+                BACKUP,
+                bytes,
+                location,
+                in ->
+                        new StoredBackup(
+                                text(in),
+                                text(in),
+                                time(in),
+                                optionalImage(in, location),
+                                list(in, () -> decodeManifest(bytes(in), location))));
+    }
+
+    private static @Nullable StoredImage optionalImage(ByteBuffer in, String location) {
+        List<StoredImage> images = list(in, () -> decodeImage(bytes(in), location));
+        if (images.size() > 1) throw new IllegalArgumentException("more than one image");
+        return images.isEmpty() ? null : images.getFirst();
+    }
+
+    static byte[] encode(StoredRestorePlan plan) {
+        var out = new ObjectOutput(RESTORE_PLAN);
+        out.text(plan.cluster());
+        out.int64(plan.created().toEpochMilli());
+        out.bytes(encode(plan.source()));
+        return out.finish();
+    }
+
+    static StoredRestorePlan decodeRestorePlan(byte[] bytes, String location) {
+        return decode(
+                RESTORE_PLAN,
+                bytes,
+                location,
+                in -> new StoredRestorePlan(text(in), time(in), decodeBackup(bytes(in), location)));
+    }
+
+    private static <T> T decode(
+            String magic, byte[] bytes, String location, Function<ByteBuffer, T> body) {
+        int end = bytes.length - Integer.BYTES;
+        byte[] expected = magic.getBytes(StandardCharsets.US_ASCII);
+        if (end < MAGIC_BYTES + Integer.BYTES
+                || !Arrays.equals(bytes, 0, MAGIC_BYTES, expected, 0, MAGIC_BYTES)) {
+            throw corrupt(location, "it is truncated or does not start with " + magic, null);
+        }
+        if (ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
+            throw corrupt(location, "checksum mismatch", null);
+        }
+        ByteBuffer in = ByteBuffer.wrap(bytes, MAGIC_BYTES, end - MAGIC_BYTES);
+        int version = in.getInt();
+        if (version != VERSION) {
+            throw new ObjectStoreException(
+                    StoreFailure.MISCONFIGURED,
+                    "the object "
+                            + location
+                            + " has format version "
+                            + version
+                            + ", but this build supports version "
+                            + VERSION
+                            + "; run a newer version of Lynse",
+                    null);
+        }
+        try {
+            T decoded = body.apply(in);
+            if (in.hasRemaining()) throw corrupt(location, "it has trailing bytes", null);
+            return decoded;
+        } catch (BufferUnderflowException truncated) {
+            throw corrupt(location, "a field extends past its end", truncated);
+        } catch (IllegalArgumentException | LynseException invalid) {
+            throw corrupt(location, String.valueOf(invalid.getMessage()), invalid);
+        }
+    }
+
+    static ObjectStoreException corrupt(String location, String reason, @Nullable Throwable cause) {
+        return new ObjectStoreException(
+                StoreFailure.CORRUPT,
+                "the object "
+                        + location
+                        + " is corrupt ("
+                        + reason
+                        + "); replace it with an intact copy, or use another backup",
+                cause);
+    }
+
+    private static <T> List<T> list(ByteBuffer in, Supplier<T> element) {
+        var list = new ArrayList<T>();
+        for (int remaining = length(in); remaining > 0; remaining--) list.add(element.get());
+        return list;
+    }
+
+    private static Instant time(ByteBuffer in) {
+        return Instant.ofEpochMilli(in.getLong());
+    }
+
+    private static String text(ByteBuffer in) {
+        return new String(bytes(in), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(ByteBuffer in) {
+        var bytes = new byte[length(in)];
+        in.get(bytes);
+        return bytes;
+    }
+
+    private static int length(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) throw new BufferUnderflowException();
+        return length;
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        var crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    /** Collects the bytes of one object. */
+    private static final class ObjectOutput {
+        private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+        ObjectOutput(String magic) {
+            out.writeBytes(magic.getBytes(StandardCharsets.US_ASCII));
+            int32(VERSION);
+        }
+
+        void int32(int value) {
+            out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
+        }
+
+        void int64(long value) {
+            out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+        }
+
+        void bytes(byte[] value) {
+            int32(value.length);
+            out.writeBytes(value);
+        }
+
+        void text(String value) {
+            bytes(value.getBytes(StandardCharsets.UTF_8));
+        }
+
+        <T> void list(List<T> values, Consumer<T> element) {
+            int32(values.size());
+            values.forEach(element);
+        }
+
+        byte[] finish() {
+            int32(checksum(out.toByteArray(), out.size()));
+            return out.toByteArray();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.lynse.objectstore.layout;
+
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketKey.BlockKey;
+import io.lynse.objectstore.layout.BucketKey.FileKey;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The committed state of one shard group after one log entry. Storing a manifest publishes it, so
+ * every object that it references must be stored first. {@link ObjectCodec} describes the format.
+ *
+ * @param epoch the epoch of the primary that uploaded the manifest
+ * @param serial increases with every upload attempt of the epoch, and can have gaps
+ * @param completeUntil the state contains every write that was acknowledged before this time. It is
+ *     stored in milliseconds.
+ * @param lastSequence the last event sequence number that the state has assigned, or 0
+ * @param blocks every log block of the state, open or sealed, local or in the store. Garbage
+ *     collection treats a block that is absent from this list as expired.
+ */
+public record StoredManifest(
+        String cluster,
+        ShardGroupId group,
+        Epoch epoch,
+        long serial,
+        Lsn lsn,
+        Instant completeUntil,
+        long lastSequence,
+        List<ManifestFile> files,
+        List<ManifestBlock> blocks) {
+
+    /**
+     * One file of a snapshot, with the fields of the storage module's {@code CheckpointFile}.
+     *
+     * @param path the path relative to the data directory
+     * @param checksummedBytes the length of the prefix that the checksum covers
+     */
+    public record SnapshotFile(String path, long bytes, long checksummedBytes, int crc32) {
+        public SnapshotFile {
+            if (checksummedBytes < 0 || checksummedBytes > bytes) {
+                throw new IllegalArgumentException("invalid lengths for the file " + path);
+            }
+        }
+    }
+
+    /** A file of the snapshot, and the key of its object. */
+    public record ManifestFile(SnapshotFile file, String key) {
+        public ManifestFile {
+            if (!(BucketLayout.parse(key).orElse(null) instanceof FileKey)) {
+                throw new IllegalArgumentException("not the key of a checkpoint file: " + key);
+            }
+        }
+    }
+
+    /**
+     * A log block.
+     *
+     * @param segments the block's objects in the store. The list is empty if the block is local, in
+     *     which case its events are in the manifest's files.
+     */
+    public record ManifestBlock(String stream, long firstSequence, List<ManifestSegment> segments) {
+        public ManifestBlock {
+            segments = List.copyOf(segments);
+        }
+
+        public boolean isLocal() {
+            return segments.isEmpty();
+        }
+    }
+
+    /**
+     * One segment of a block in the store.
+     *
+     * @param key the key, which is under another cluster's prefix if the block was restored
+     * @param crc32 the CRC-32 of the whole object
+     */
+    public record ManifestSegment(String key, long bytes, int crc32) {
+        public ManifestSegment {
+            if (!(BucketLayout.parse(key).orElse(null) instanceof BlockKey)) {
+                throw new IllegalArgumentException("not the key of a block segment: " + key);
+            }
+        }
+    }
+
+    /** A file or a block segment, with the values that verify it. */
+    public record ReferencedObject(String key, long bytes, long checksummedBytes, int crc32) {}
+
+    public StoredManifest {
+        if (serial < 0 || lastSequence < 0) {
+            throw new IllegalArgumentException(
+                    "the serial and the last sequence number must not be negative");
+        }
+        completeUntil = Instant.ofEpochMilli(completeUntil.toEpochMilli());
+        files = List.copyOf(files);
+        blocks = List.copyOf(blocks);
+    }
+
+    public String key() {
+        return BucketLayout.manifest(cluster, group, epoch, serial);
+    }
+
+    /** Returns the files, followed by the segments of the blocks in the store. */
+    public List<ReferencedObject> objects() {
+        var objects = new ArrayList<ReferencedObject>();
+        for (ManifestFile each : files) {
+            SnapshotFile file = each.file();
+            objects.add(
+                    new ReferencedObject(
+                            each.key(), file.bytes(), file.checksummedBytes(), file.crc32()));
+        }
+        for (ManifestBlock block : blocks) {
+            for (ManifestSegment each : block.segments()) {
+                objects.add(
+                        new ReferencedObject(each.key(), each.bytes(), each.bytes(), each.crc32()));
+            }
+        }
+        return objects;
+    }
+
+    /** Returns the total size of the referenced objects. */
+    public long bytes() {
+        return objects().stream().mapToLong(ReferencedObject::bytes).sum();
+    }
+
+    public byte[] encode() {
+        return ObjectCodec.encode(this);
+    }
+
+    /**
+     * @param location the origin of the bytes, for error messages
+     * @throws ObjectStoreException if the bytes are corrupt or have a newer format version
+     */
+    public static StoredManifest decode(byte[] bytes, String location) {
+        return ObjectCodec.decodeManifest(bytes, location);
+    }
+}

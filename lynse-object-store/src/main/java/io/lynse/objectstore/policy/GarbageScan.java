@@ -1,0 +1,78 @@
+package io.lynse.objectstore.policy;
+
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.policy.SweepPolicy.GroupRoots;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the input of {@link SweepPolicy} from a store. It deletes nothing. */
+public final class GarbageScan {
+    private GarbageScan() {}
+
+    /**
+     * Returns the garbage of one cluster. The caller must delete the objects in this order, and
+     * stop at the first failure, so that no retained manifest loses a file.
+     *
+     * @param now a time before this call. A backup that is stored during the scan is safe only
+     *     because the grace period is measured from before the scan.
+     * @throws ObjectStoreException if a root cannot be read, because any object could be in use
+     */
+    public static List<ObjectInfo> find(
+            ObjectStore store, String cluster, Instant now, Duration grace) {
+        var reader = new BucketReader(store);
+        Instant cutoff = now.minus(grace);
+        List<ObjectInfo> listing = store.list(BucketLayout.clusterPrefix(cluster));
+        Map<String, StoredManifest> roots =
+                read(reader, SweepPolicy.roots(cluster, listing, cutoff));
+        var pinned = new ArrayList<StoredManifest>();
+        reader.backups(cluster).forEach(backup -> pinned.addAll(backup.manifests()));
+        for (String other : reader.clusterIds()) {
+            if (other.equals(cluster)) continue;
+            reader.restorePlan(other)
+                    .ifPresent(plan -> pinned.addAll(dependencies(store, plan, cutoff)));
+        }
+        return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
+    }
+
+    /**
+     * Returns manifests that cover all objects of other clusters that a restored cluster needs. A
+     * group only ever drops such references, so its oldest retained manifests cover the later ones.
+     */
+    private static List<StoredManifest> dependencies(
+            ObjectStore store, StoredRestorePlan plan, Instant cutoff) {
+        var reader = new BucketReader(store);
+        Map<ShardGroupId, GroupRoots> roots =
+                SweepPolicy.roots(
+                        plan.cluster(),
+                        store.list(BucketLayout.groupsPrefix(plan.cluster())),
+                        cutoff);
+        var manifests = new ArrayList<>(read(reader, roots).values());
+        for (StoredManifest source : plan.source().manifests()) {
+            GroupRoots own = roots.get(source.group());
+            if (own == null || !own.hasHorizon()) manifests.add(source);
+        }
+        reader.backups(plan.cluster()).forEach(backup -> manifests.addAll(backup.manifests()));
+        return manifests;
+    }
+
+    private static Map<String, StoredManifest> read(
+            BucketReader reader, Map<ShardGroupId, GroupRoots> roots) {
+        var manifests = new HashMap<String, StoredManifest>();
+        for (GroupRoots group : roots.values()) {
+            group.keys().forEach(key -> manifests.put(key, reader.manifest(key)));
+        }
+        return manifests;
+    }
+}
