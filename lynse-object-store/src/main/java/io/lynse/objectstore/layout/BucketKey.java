@@ -24,12 +24,16 @@ public sealed interface BucketKey {
             implements GroupKey {}
 
     /**
+     * The key of a checkpoint file.
+     *
      * @param serial the serial of the upload that wrote the file
      */
     record FileKey(String cluster, ShardGroupId group, Epoch epoch, long serial)
             implements GroupKey {}
 
     /**
+     * The key of one segment of a sealed block.
+     *
      * @param firstSequence the first sequence number of the block that the segment belongs to
      */
     record BlockKey(String cluster, ShardGroupId group, Epoch epoch, long firstSequence)

@@ -63,6 +63,8 @@ public final class BucketLayout {
     }
 
     /**
+     * Returns the key of a backup.
+     *
      * @throws LynseException InvalidArgument if the name is invalid
      */
     public static String backup(String cluster, String name) {

@@ -129,6 +129,8 @@ public final class BucketReader {
     }
 
     /**
+     * Reads the manifest with the given key.
+     *
      * @throws ObjectStoreException MISSING if the manifest does not exist
      */
     public StoredManifest manifest(String key) {
@@ -183,6 +185,8 @@ public final class BucketReader {
     }
 
     /**
+     * Reads a backup, if it exists.
+     *
      * @throws io.lynse.error.LynseException InvalidArgument if the name is invalid
      */
     public Optional<StoredBackup> backup(String cluster, String name) {

@@ -18,6 +18,8 @@ import java.util.Map;
 public record ClusterSummary(String cluster, Instant lastUpload, @Nullable ClusterOrigin origin) {
 
     /**
+     * The restore that created a cluster.
+     *
      * @param source the cluster whose data was restored
      * @param restored when the restore plan was stored
      */

@@ -66,6 +66,8 @@ public record StoredBackup(
     }
 
     /**
+     * Decodes a backup.
+     *
      * @param location the origin of the bytes, for error messages
      * @throws ObjectStoreException if the bytes are corrupt or have a newer format version
      */

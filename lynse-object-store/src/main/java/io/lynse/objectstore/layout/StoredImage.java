@@ -40,6 +40,8 @@ public record StoredImage(
     }
 
     /**
+     * Decodes an image.
+     *
      * @param location the origin of the bytes, for error messages
      * @throws ObjectStoreException if the bytes are corrupt or have a newer format version
      */

@@ -132,6 +132,8 @@ public record StoredManifest(
     }
 
     /**
+     * Decodes a manifest.
+     *
      * @param location the origin of the bytes, for error messages
      * @throws ObjectStoreException if the bytes are corrupt or have a newer format version
      */

@@ -29,6 +29,8 @@ public record StoredRestorePlan(String cluster, Instant created, StoredBackup so
     }
 
     /**
+     * Decodes a restore plan.
+     *
      * @param location the origin of the bytes, for error messages
      * @throws ObjectStoreException if the bytes are corrupt or have a newer format version
      */
