@@ -22,6 +22,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,9 +104,13 @@ class NodeConfigTest {
                     arguments("query: {max_concurrent: 0}", "query.max_concurrent", "from 1"));
 
     @Test
-    void guideFileLoadsWithOneWarning() {
+    void guideFileLoadsWithoutWarnings() {
         NodeConfig config = parse(GUIDE, Map.of());
-        assertThat(config.flagDefaults())
+        var flags = new HashMap<>(config.flagDefaults());
+        assertThat(flags.remove("storage_s3_bucket")).isEqualTo("my-lynxdb-logs");
+        assertThat(flags.remove("storage_s3_region")).isEqualTo("us-east-1");
+        assertThat(flags.remove("storage_segment_cache_size")).isEqualTo("10gb");
+        assertThat(flags)
                 .isEqualTo(
                         Map.of(
                                 "host",

@@ -32,6 +32,7 @@ public final class ClusterBuilder {
     private String[] shardFlags = {};
     private String[] coordinatorFlags = {};
     private Map<String, String> environment = Node.FAST_START_ENVIRONMENT;
+    private Map<String, String> store = Map.of();
     private IntFunction<List<Node.Address>> places =
             count -> FreePorts.find(count).stream().map(Node.Address::loopback).toList();
     private String scheme = "http";
@@ -93,6 +94,12 @@ public final class ClusterBuilder {
         return this;
     }
 
+    /** Adds object store variables, such as {@link MinioServer#environment}, to every process. */
+    public ClusterBuilder store(Map<String, String> variables) {
+        store = Map.copyOf(variables);
+        return this;
+    }
+
     /**
      * Changes the settings of some nodes, after the common flags and environment variables are
      * applied.
@@ -147,7 +154,7 @@ public final class ClusterBuilder {
     }
 
     private Node customized(Node node) {
-        Node result = node.withEnvironment(environment);
+        Node result = node.withEnvironment(environment).withVariables(store);
         for (Customization customization : customizations) {
             if (customization.names().contains(node.name())) {
                 result = customization.change().apply(result);

@@ -27,6 +27,7 @@ public final class EqualCluster implements AutoCloseable {
     private final String[] flags;
     private final List<Node.Address> seeds;
     private final List<Node> nodes = new ArrayList<>();
+    private final Map<String, String> store = new HashMap<>();
 
     /** Configures the seed nodes {@code node-1} and so on, without starting them. */
     public EqualCluster(String test, int seeds, int groups, String... flags) throws IOException {
@@ -61,6 +62,16 @@ public final class EqualCluster implements AutoCloseable {
         for (Node.Address seed : seeds) configure(seed, ALL_ROLES);
     }
 
+    /**
+     * Adds object store variables, such as {@link MinioServer#environment}, to all nodes, including
+     * those added later. Call it before any node starts.
+     */
+    public EqualCluster withStore(Map<String, String> variables) {
+        store.putAll(variables);
+        nodes.replaceAll(node -> node.withVariables(variables));
+        return this;
+    }
+
     /** Starts the seed nodes and waits until the cluster is healthy. */
     public EqualCluster start() throws IOException {
         for (Node node : nodes.reversed()) node.start();
@@ -88,6 +99,7 @@ public final class EqualCluster implements AutoCloseable {
         Node node =
                 Node.equalNode(name, address, directory)
                         .withEnvironment(environment)
+                        .withVariables(store)
                         .withFlags(flags);
         Files.writeString(
                 configFile(node),
@@ -139,6 +151,7 @@ public final class EqualCluster implements AutoCloseable {
     /** Adds to the environment of a node that has not been started, and returns that node. */
     public Node withEnvironment(int index, Map<String, String> environment) {
         var merged = new HashMap<>(Node.FAST_START_ENVIRONMENT);
+        merged.putAll(store);
         merged.putAll(environment);
         nodes.set(index, node(index).withEnvironment(merged));
         return node(index);

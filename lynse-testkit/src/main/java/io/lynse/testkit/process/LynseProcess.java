@@ -70,7 +70,8 @@ public final class LynseProcess implements AutoCloseable {
      * Runs {@code bin/lynse ARGUMENTS}.
      *
      * @param directory the working directory; output is appended to {@code NAME.log} in it
-     * @param variables added to the environment, after all inherited LYNSE_ variables are removed
+     * @param variables added to the environment, after inherited LYNSE_ and AWS_ variables are
+     *     removed
      */
     public static LynseProcess start(
             String name, Path directory, Map<String, String> variables, List<String> arguments)
@@ -112,7 +113,7 @@ public final class LynseProcess implements AutoCloseable {
         return launch(name, directory, Map.of(), command);
     }
 
-    private static LynseProcess launch(
+    static LynseProcess launch(
             String name, Path directory, Map<String, String> variables, List<String> command)
             throws IOException {
         Path output = directory.resolve(name + ".log");
@@ -123,7 +124,8 @@ public final class LynseProcess implements AutoCloseable {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.environment()
                 .keySet()
-                .removeIf(variable -> variable.startsWith("LYNSE_") || variable.equals("PORT"));
+                .removeIf(variable -> variable.matches("(LYNSE|AWS|MINIO)_.*|PORT"));
+        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         builder.environment().put("LYNSE_JAVA_OPTS", FAST_START_OPTIONS);
         builder.environment().putAll(variables);
         Process process = builder.start();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -160,6 +161,13 @@ public final class Node implements AutoCloseable {
     /** Returns the same node with different environment variables. */
     public Node withEnvironment(Map<String, String> environment) {
         return new Node(name, address, directory, arguments, environment);
+    }
+
+    /** Returns a copy of this node with these variables in addition to its own. */
+    public Node withVariables(Map<String, String> added) {
+        var merged = new HashMap<>(variables);
+        merged.putAll(added);
+        return withEnvironment(merged);
     }
 
     /** Returns a copy of this node with additional command-line flags. */
