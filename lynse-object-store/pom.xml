@@ -32,6 +32,16 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version><scope>test</scope></dependency>
+    <!-- The tests use only the in-memory backend of s3proxy. -->
+    <dependency>
+      <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>com.azure</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.github.openstack4j.core</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.github.openstack4j.core.connectors</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.cloud</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.apache.sshd</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,70 @@
+package io.lynse.objectstore.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+import io.lynse.testkit.process.MinioServer;
+import io.lynse.testkit.process.Repository;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+import java.io.IOException;
+import java.net.URI;
+
+/** Runs the contract against MinIO, and checks outages. */
+@EnabledIf("io.lynse.testkit.process.MinioServer#isInstalled")
+class MinioStoreE2E extends S3StoreContract {
+
+    private static MinioServer server;
+
+    @BeforeAll
+    static void startServer() throws IOException {
+        server = new MinioServer(Repository.freshDirectory("minio-store")).start();
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    @Override
+    URI endpoint() {
+        return URI.create(server.endpoint());
+    }
+
+    @Test
+    void wrongRegionIsReported() {
+        try (ObjectStore other = open(BUCKET, "eu-west-1", endpoint(), CREDENTIALS)) {
+            assertAllFail(other, StoreFailure.MISCONFIGURED, "Set storage.s3_region");
+        }
+    }
+
+    @Test
+    void storeRecoversAfterARestartOfTheServer() throws IOException {
+        store.put("a", BYTES);
+        server.stop();
+        try {
+            assertAllFail(store, StoreFailure.UNAVAILABLE, server.endpoint());
+        } finally {
+            server.start();
+        }
+        assertThat(read("a", 0)).isEqualTo(BYTES);
+    }
+
+    @Test
+    void uploadToAHungServerTimesOut() throws IOException {
+        server.pause();
+        try {
+            // A whole part exceeds the socket's buffers, so the write itself blocks.
+            var part = new byte[S3ObjectStore.PART_BYTES];
+            assertFails(() -> store.put("a", part), StoreFailure.UNAVAILABLE, server.endpoint());
+        } finally {
+            server.resume();
+        }
+        store.put("b", BYTES);
+        assertThat(read("b", 0)).isEqualTo(BYTES);
+    }
+}
