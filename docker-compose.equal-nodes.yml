@@ -1,4 +1,4 @@
-# Three equal nodes behind nginx: docker compose -f docker-compose.equal-nodes.yml up --build
+# Three equal nodes with nginx and MinIO: docker compose -f docker-compose.equal-nodes.yml up --build
 # Only nginx publishes a port, and only on localhost. For offline builds, see docker/README.md.
 name: lynse-equal-nodes
 
@@ -17,9 +17,17 @@ x-node: &node
     driver: json-file
     options: {max-size: 20m, max-file: "5"}
 
-# Three JVMs share one machine, so the heap is fixed. By default, each JVM would use a quarter of the memory.
-x-memory: &memory
+x-environment: &environment
+  # Three JVMs share one machine, so the heap is fixed. By default, each JVM would use a quarter of the memory.
   JDK_JAVA_OPTIONS: -Xmx1g -XX:MaxDirectMemorySize=2g
+  # With an empty S3_BUCKET, the nodes use no object store.
+  LYNSE_STORAGE_S3_BUCKET: ${S3_BUCKET-lynse}
+  LYNSE_STORAGE_S3_ENDPOINT: http://minio:9000
+  LYNSE_STORAGE_S3_FORCE_PATH_STYLE: "true"
+  # These example credentials are public. Replace them with your own.
+  AWS_ACCESS_KEY_ID: &s3-user example-s3-user
+  AWS_SECRET_ACCESS_KEY: &s3-password example-s3-password
+  AWS_EC2_METADATA_DISABLED: "true"
 
 # The nodes have no depends_on, because no node becomes healthy until all seeds are running.
 services:
@@ -30,16 +38,25 @@ services:
       context: .
       dockerfile: docker/Dockerfile
       args: {SERVICE: lynse-node, PREBUILT_JARS: "${PREBUILT_JARS:-}"}
-    environment: {<<: *memory, LYNSE_CLUSTER_NODE_ID: node-1, LYNSE_CLUSTER_ADVERTISE: node-1}
+    environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-1, LYNSE_CLUSTER_ADVERTISE: node-1}
     volumes: ["node-1:/data"]
   node-2:
     <<: *node
-    environment: {<<: *memory, LYNSE_CLUSTER_NODE_ID: node-2, LYNSE_CLUSTER_ADVERTISE: node-2}
+    environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-2, LYNSE_CLUSTER_ADVERTISE: node-2}
     volumes: ["node-2:/data"]
   node-3:
     <<: *node
-    environment: {<<: *memory, LYNSE_CLUSTER_NODE_ID: node-3, LYNSE_CLUSTER_ADVERTISE: node-3}
+    environment: {<<: *environment, LYNSE_CLUSTER_NODE_ID: node-3, LYNSE_CLUSTER_ADVERTISE: node-3}
     volumes: ["node-3:/data"]
+
+  minio:
+    image: ${MINIO_IMAGE:-minio/minio:RELEASE.2025-01-20T14-49-07Z}
+    restart: unless-stopped
+    logging: *logging
+    # MinIO treats each directory of its drive as a bucket.
+    entrypoint: [sh, -c, "mkdir -p /data/${S3_BUCKET-lynse} && exec minio server --quiet /data"]
+    environment: {MINIO_ROOT_USER: *s3-user, MINIO_ROOT_PASSWORD: *s3-password, MINIO_BROWSER: "off", MINIO_UPDATE: "off"}
+    volumes: ["minio:/data"]
 
   nginx:
     image: ${NGINX_IMAGE:-nginx:1.28-alpine}
@@ -61,6 +78,7 @@ secrets:
   config.yaml: {file: docker/equal-nodes/config.yaml}
 
 volumes:
+  minio:
   node-1:
   node-2:
   node-3:

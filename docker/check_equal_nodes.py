@@ -2,6 +2,7 @@
 """Tests the cluster of docker-compose.equal-nodes.yml through nginx, and then removes it.
 
 Requires Docker with Compose and the jars (mvn -DskipTests package). Exits with 75 if the nginx image is unavailable.
+If the MinIO image is unavailable, the nodes run without an object store.
 """
 
 import json
@@ -24,8 +25,8 @@ def compose(*arguments: str) -> str:
     return subprocess.run([*COMPOSE, *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
-def nginx_is_available() -> bool:
-    image = json.loads(compose("config", "--format", "json"))["services"]["nginx"]["image"]
+def image_is_available(service: str) -> bool:
+    image = json.loads(compose("config", "--format", "json"))["services"][service]["image"]
     commands = (["docker", "image", "inspect", image], ["docker", "pull", image])
     return any(subprocess.run(command, check=False, capture_output=True).returncode == 0 for command in commands)
 
@@ -60,7 +61,13 @@ def check_restart(base: str) -> None:
 
 def check() -> None:
     compose("build", "--quiet")
-    compose("up", "-d", "--wait", "--wait-timeout", "300")
+    services = ["nginx"]  # nginx depends on the nodes
+    if image_is_available("minio"):
+        services.append("minio")
+    else:
+        print("The MinIO image cannot be pulled, so S3 is not used. Set MINIO_IMAGE to a local image.", file=sys.stderr)
+        os.environ["S3_BUCKET"] = ""
+    compose("up", "-d", "--wait", "--wait-timeout", "300", *services)
     # The JVM silently ignores a CDS archive that does not match its options.
     compose("exec", "-T", "node-1", "grep", "-q", "/app/classes.jsa", "/proc/1/maps")
     base = "http://" + compose("port", "nginx", "80")
@@ -72,7 +79,7 @@ def check() -> None:
 
 def main() -> int:
     os.environ.update(PREBUILT_JARS="1", NGINX_PORT="0")  # Docker selects a free port
-    if not nginx_is_available():
+    if not image_is_available("nginx"):
         print("The nginx image cannot be pulled. Set NGINX_IMAGE to a local image.", file=sys.stderr)
         return SKIPPED
     try:

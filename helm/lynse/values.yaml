@@ -55,6 +55,20 @@ auth:
   # Name of the Secret entry that contains the shard key.
   shardKeyEntry: shard-key
 
+s3:
+  # S3 bucket for uploads, backups and sealed log blocks. If empty, S3 is not used. See docs/operations/s3.md.
+  bucket: ""
+  # Region of the bucket.
+  region: us-east-1
+  # Start of all keys in the bucket.
+  prefix: ""
+  # URL of an S3-compatible server. If empty, AWS is used.
+  endpoint: ""
+  # Puts the bucket in the URL's path instead of its host name, as MinIO requires.
+  forcePathStyle: false
+  # Name of a Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. If empty, the pods need an IAM role.
+  existingSecret: ""
+
 shard:
   image:
     # Image repository for shard nodes. To build the image, see docker/README.md.
@@ -308,6 +322,8 @@ networkPolicy:
   # NetworkPolicy peers that can connect to the coordinators or equal nodes. Include the Ingress controller and any load
   # balancer sources. If empty, all sources are allowed.
   clients: []
+  # NetworkPolicy peers that the pods can reach on the S3 port, if `s3.bucket` is set. If empty, all are allowed.
+  s3: []
   # NetworkPolicy peers that can scrape metrics from the pods.
   scrapers:
     - namespaceSelector:

@@ -156,6 +156,46 @@ number.
 {{- $heap := ternary (printf "-XX:MaxRAMPercentage=25 -XX:MinHeapSize=%s" .minHeap) (printf "-Xmx%s" .service.heap) (empty .service.heap) }}
 - name: JDK_JAVA_OPTIONS
   value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
+{{- include "lynse.s3" .root }}
+{{- end -}}
+
+{{- /* Environment variables for S3. With --reuse-values, an older release has no `s3` value. */ -}}
+{{- define "lynse.s3" -}}
+{{- $s3 := .Values.s3 | default dict }}
+{{- if $s3.bucket }}
+- name: LYNSE_STORAGE_S3_BUCKET
+  value: {{ $s3.bucket | quote }}
+- name: LYNSE_STORAGE_S3_REGION
+  value: {{ $s3.region | default "" | quote }}
+- name: LYNSE_STORAGE_S3_PREFIX
+  value: {{ $s3.prefix | default "" | quote }}
+- name: LYNSE_STORAGE_S3_ENDPOINT
+  value: {{ $s3.endpoint | default "" | quote }}
+- name: LYNSE_STORAGE_S3_FORCE_PATH_STYLE
+  value: {{ $s3.forcePathStyle | default false | quote }}
+{{- if $s3.existingSecret }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom:
+    secretKeyRef:
+      name: {{ $s3.existingSecret | quote }}
+      key: {{ . }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* Egress rule for the port of the S3 endpoint. Empty without a bucket. */ -}}
+{{- define "lynse.s3Egress" -}}
+{{- if (.Values.s3).bucket -}}
+{{- $url := urlParse (.Values.s3.endpoint | default "") -}}
+{{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "80" "443" (eq $url.scheme "http")) -}}
+- ports:
+    - {port: {{ $port }}, protocol: TCP}
+  {{- with .Values.networkPolicy.s3 }}
+  to: {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end -}}
 {{- end -}}
 
 {{- /* Formats a value as a quoted string. Helm parses numbers as floats, and 10000000 must not become 1e+07. */ -}}

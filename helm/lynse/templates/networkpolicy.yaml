@@ -39,6 +39,7 @@ spec:
         - {port: {{ .Values.node.port }}, protocol: TCP}
         - {port: {{ .Values.node.grpcPort }}, protocol: TCP}
     {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.node).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -87,6 +88,7 @@ spec:
       ports:
         - {port: {{ $grpc }}, protocol: TCP}
     {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.shard).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -129,6 +131,7 @@ spec:
       ports:
         - {port: {{ .Values.coordinator.port }}, protocol: TCP}
     {{- include "lynse.dnsEgress" . | nindent 4 }}
+    {{- with include "lynse.s3Egress" . }}{{ . | nindent 4 }}{{ end }}
     {{- with (.Values.networkPolicy.coordinator).extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -68,6 +68,12 @@ class ChartIT {
                     "LYNSE_SHARD_API_KEY",
                     "LYNSE_COORDINATOR_URI",
                     "LYNSE_COORDINATOR_ID",
+                    "LYNSE_STORAGE_S3_BUCKET",
+                    "LYNSE_STORAGE_S3_REGION",
+                    "LYNSE_STORAGE_S3_PREFIX",
+                    "LYNSE_STORAGE_S3_ENDPOINT",
+                    "LYNSE_STORAGE_S3_FORCE_PATH_STYLE",
+                    "LYNSE_STORAGE_OBJECT_STORE_DIR",
                     "LYNSE_TLS_CERTIFICATE",
                     "LYNSE_TLS_PRIVATE_KEY",
                     "LYNSE_TLS_AUTHORITY");

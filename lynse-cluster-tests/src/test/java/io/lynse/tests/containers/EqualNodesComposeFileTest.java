@@ -84,6 +84,21 @@ class EqualNodesComposeFileTest {
         }
     }
 
+    @Test
+    void nodesUseMinioWithItsCredentials() {
+        JsonNode minio = service("minio");
+        assertThat(minio.has("ports")).isFalse();
+        for (String node : NODES) {
+            assertThat(config(node).flagDefaults())
+                    .containsKey("storage_s3_bucket")
+                    .containsEntry("storage_s3_endpoint", "http://minio:9000")
+                    .containsEntry("storage_s3_force_path_style", "true");
+            assertThat(service(node).at("/environment/AWS_SECRET_ACCESS_KEY").asText())
+                    .isNotEmpty()
+                    .isEqualTo(minio.at("/environment/MINIO_ROOT_PASSWORD").asText());
+        }
+    }
+
     private JsonNode service(String name) {
         return compose.path("services").path(name);
     }

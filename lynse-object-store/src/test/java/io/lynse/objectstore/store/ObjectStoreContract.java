@@ -69,7 +69,11 @@ abstract class ObjectStoreContract {
         for (int bytes : List.of(1, S3ObjectStore.PART_BYTES)) {
             ObjectStore.ObjectContent source =
                     offset -> new ByteArrayInputStream(new byte[bytes - (int) offset]);
-            assertFails(() -> store.put("a/b", bytes + 1L, source), StoreFailure.UNAVAILABLE, "a/b", "shorter");
+            assertFails(
+                    () -> store.put("a/b", bytes + 1L, source),
+                    StoreFailure.UNAVAILABLE,
+                    "a/b",
+                    "shorter");
         }
         assertThat(store.list("")).isEmpty();
         assertThat(store.listDirectories("")).isEmpty();
@@ -118,7 +122,8 @@ abstract class ObjectStoreContract {
         return store.list(prefix).stream().map(ObjectInfo::key).toList();
     }
 
-    static ObjectStoreException assertFails(ThrowingCallable call, StoreFailure failure, String... words) {
+    static ObjectStoreException assertFails(
+            ThrowingCallable call, StoreFailure failure, String... words) {
         ObjectStoreException thrown = catchThrowableOfType(ObjectStoreException.class, call);
         assertThat(thrown).hasMessageContainingAll(words);
         assertThat(thrown.failure()).isEqualTo(failure);

@@ -23,12 +23,18 @@ class ResumingDownloadTest {
     @Test
     void repeatedTruncationIsAnErrorInsteadOfTheEnd() {
         ObjectStoreContract.assertFails(
-                () -> downloadTruncatedAfter(1).readAllBytes(), StoreFailure.UNAVAILABLE, "s3://b/k");
+                () -> downloadTruncatedAfter(1).readAllBytes(),
+                StoreFailure.UNAVAILABLE,
+                "s3://b/k");
     }
 
     private static InputStream downloadTruncatedAfter(int bytes) {
         return new ResumingDownload(
-                "s3://b/k", 1,
-                from -> new DownloadBody(new ByteArrayInputStream(OBJECT, (int) from, bytes), OBJECT.length - from));
+                "s3://b/k",
+                1,
+                from ->
+                        new DownloadBody(
+                                new ByteArrayInputStream(OBJECT, (int) from, bytes),
+                                OBJECT.length - from));
     }
 }

@@ -25,7 +25,10 @@ class S3ObjectStoreIT extends S3StoreContract {
                 S3Proxy.builder()
                         .blobStore(BlobStores.create("transient", new Properties()))
                         .endpoint(URI.create("http://127.0.0.1:0"))
-                        .awsAuthentication(AuthenticationType.AWS_V4, MinioServer.ACCESS_KEY, MinioServer.SECRET_KEY)
+                        .awsAuthentication(
+                                AuthenticationType.AWS_V4,
+                                MinioServer.ACCESS_KEY,
+                                MinioServer.SECRET_KEY)
                         .build();
         server.start();
         endpoint = URI.create("http://127.0.0.1:" + server.getPort());

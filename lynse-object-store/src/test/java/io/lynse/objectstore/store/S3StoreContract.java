@@ -45,7 +45,8 @@ abstract class S3StoreContract extends ObjectStoreContract {
     }
 
     ObjectStore open(String bucket, String region, URI endpoint, AwsCredentialsProvider keys) {
-        return new S3ObjectStore(new S3Bucket(bucket, region, prefix, endpoint, true), keys, PAGE_SIZE);
+        return new S3ObjectStore(
+                new S3Bucket(bucket, region, prefix, endpoint, true), keys, PAGE_SIZE);
     }
 
     static S3Client client(URI endpoint) {
@@ -58,7 +59,8 @@ abstract class S3StoreContract extends ObjectStoreContract {
     }
 
     private static AwsCredentialsProvider credentials(String secret) {
-        return StaticCredentialsProvider.create(AwsBasicCredentials.create(MinioServer.ACCESS_KEY, secret));
+        return StaticCredentialsProvider.create(
+                AwsBasicCredentials.create(MinioServer.ACCESS_KEY, secret));
     }
 
     @Test
