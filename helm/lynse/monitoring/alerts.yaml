@@ -260,3 +260,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refused {{ $value | humanize }} log events in 5 minutes"
           description: "The other events of these requests were stored, so a shipper may not report the loss. Typical causes: a line over 1 MiB, or an invalid item."
+  - name: lynse-object-store
+    rules:
+      - alert: LynseUploadsFailing
+        expr: max by (release, job, instance) (lynse_upload_failing{release=~".*"} == 1 or lynse_image_upload_failing{release=~".*"} == 1)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot upload to the object store"
+          description: "Writes continue, but a restore would lack them. `lynse status` shows the last error."
+      - alert: LynseRestorePointOld
+        expr: lynse_restore_point_age_seconds{release=~".*"} > 1800
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The object store lacks the last {{ $value | humanizeDuration }} of writes to {{ $labels.instance }}"
+          description: "These writes exist only on the disks of the shard group. Uploads are failing, or are slower than the writes."

@@ -409,3 +409,30 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing", instance="a", job="lynse-coordinator", severity="warning"}', value: 1}
       - {eval_time: 20m, expr: 'ALERTS{alertname="LynseLogEventsRefused", alertstate="firing"}'}
+  - name: LynseUploadsFailing
+    interval: 1m
+    input_series:
+      - {series: 'lynse_upload_failing{job="lynse-coordinator",instance="a",member="g00-1"}', values: '0x4 1x9 0x10'}
+      - {series: 'lynse_upload_failing{job="lynse-coordinator",instance="a",member="g01-2"}', values: '0x4 1x9 0x10'}
+      - {series: 'lynse_image_upload_failing{job="lynse-coordinator",instance="b"}', values: '0x4 1x9 0x10'}
+      - {series: 'lynse_upload_failing{job="lynse-shard",instance="brief"}', values: '0x8 1x2 0x13'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="LynseUploadsFailing", alertstate="firing"}'}
+      - eval_time: 11m
+        expr: 'ALERTS{alertname="LynseUploadsFailing", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseUploadsFailing", alertstate="firing", instance="a", job="lynse-coordinator", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="LynseUploadsFailing", alertstate="firing", instance="b", job="lynse-coordinator", severity="warning"}', value: 1}
+      - {eval_time: 16m, expr: 'ALERTS{alertname="LynseUploadsFailing", alertstate="firing"}'}
+  - name: LynseRestorePointOld
+    interval: 1m
+    input_series:
+      - {series: 'lynse_restore_point_age_seconds{job="lynse-shard",instance="a"}', values: '0+60x40 0x10'}
+      - {series: 'lynse_restore_point_age_seconds{job="lynse-shard",instance="busy"}', values: '55x50'}
+    promql_expr_test:
+      - {eval_time: 35m, expr: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing"}'}
+      - eval_time: 37m
+        expr: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing"}'
+        exp_samples:
+          - {labels: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing", instance="a", job="lynse-shard", severity="critical"}', value: 1}
+      - {eval_time: 42m, expr: 'ALERTS{alertname="LynseRestorePointOld", alertstate="firing"}'}

@@ -65,7 +65,7 @@ public record CollectionImage(
                 id, name, dimension, elementType, description, mode, parameters, table, nextId);
     }
 
-    CollectionImage withNextId(long next) {
+    public CollectionImage withNextId(long next) {
         return new CollectionImage(
                 id,
                 name,

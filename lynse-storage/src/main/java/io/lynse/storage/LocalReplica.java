@@ -95,6 +95,15 @@ public final class LocalReplica implements AutoCloseable {
     }
 
     /**
+     * Returns an LSN after which only checksum entries were applied, or {@link Lsn#NONE} in
+     * quarantine. It is at least the LSN that was applied when the store opened.
+     */
+    public Lsn lastChangeLsn() {
+        Store store = storeIfOpen();
+        return store == null ? Lsn.NONE : store.lastChangeLsn;
+    }
+
+    /**
      * Returns the clock value of the largest order stamp ever applied, or 0. A hybrid clock must
      * stay ahead of it.
      */
@@ -175,6 +184,11 @@ public final class LocalReplica implements AutoCloseable {
      *     incomplete
      */
     public SnapshotLease leaseSnapshot(NodeId receiverId) {
+        return leaseSnapshotFor("node " + receiverId);
+    }
+
+    /** Like {@link #leaseSnapshot}, for a receiver that is not a node. */
+    public SnapshotLease leaseSnapshotFor(String receiver) {
         OpenedDirectory current = opened;
         RebuildMarker marker = current.rebuildMarker();
         Store store = current.store();
@@ -182,7 +196,7 @@ public final class LocalReplica implements AutoCloseable {
             throw snapshotUnavailable("its data is marked for rebuild: " + marker.reason());
         }
         if (store == null) throw snapshotUnavailable(String.valueOf(current.quarantine()));
-        return store.snapshots.lease("node " + receiverId);
+        return store.snapshots.lease(receiver);
     }
 
     private static LynseException snapshotUnavailable(String reason) {

@@ -65,6 +65,9 @@ public final class Store implements AutoCloseable {
     private final ChecksumWorker checksumWorker;
     private final CommitTracker commitTracker;
 
+    /** See {@link LocalReplica#lastChangeLsn}. Written only by the apply thread. */
+    volatile Lsn lastChangeLsn;
+
     private Store(
             DataDirectory directory,
             OpenedDirectory.OpenOptions options,
@@ -82,6 +85,7 @@ public final class Store implements AutoCloseable {
         this.dataset = dataset;
         this.applier = applier;
         this.commitTracker = commitTracker;
+        lastChangeLsn = applier.appliedLsn();
         checkpoints =
                 new Checkpoints(
                         catalogFile,
@@ -283,7 +287,11 @@ public final class Store implements AutoCloseable {
 
     private void onApplied(Operation entry, long payloadBytes) {
         checkpoints.applied(entry, payloadBytes);
-        if (entry.requestsChecksum()) checksumWorker.capture(applier.appliedLsn());
+        if (entry.requestsChecksum()) {
+            checksumWorker.capture(applier.appliedLsn());
+        } else {
+            lastChangeLsn = applier.appliedLsn();
+        }
     }
 
     private Applier.Image captureState() {
@@ -309,6 +317,7 @@ public final class Store implements AutoCloseable {
         dataset.reopenAfterDiskFull(
                 applied,
                 complete -> LogReplay.catchUp(wal, format, applier, complete.next(), applied));
+        lastChangeLsn = applied;
     }
 
     private static void closeQuietly(@Nullable AutoCloseable opened, Exception primaryFailure) {

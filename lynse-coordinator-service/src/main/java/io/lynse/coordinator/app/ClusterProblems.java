@@ -35,14 +35,14 @@ final class ClusterProblems {
         this.health = health;
     }
 
-    /** Returns the problems of all shard groups, group by group. */
+    /** Returns the problems of all shard groups, group by group, and then those of uploads. */
     static List<Problem> of(ClusterImage image, ClusterHealth health) {
-        return image.groups().values().stream()
-                .flatMap(
-                        group ->
-                                new ClusterProblems(group, image.durability(), health)
-                                        .find().stream())
-                .toList();
+        var problems = new ArrayList<Problem>();
+        for (ShardGroupImage group : image.groups().values()) {
+            problems.addAll(new ClusterProblems(group, image.durability(), health).find());
+        }
+        problems.addAll(ClusterUploads.problems(image, health));
+        return problems;
     }
 
     /**

@@ -49,6 +49,7 @@ final class ClusterSummaryController {
                         : GroupStatusJson.describe(
                                 image, health, authority.quorumHealth().hasQuorum());
         distribution.addTo(data, image.collections().size());
+        ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         return Map.of("data", data);
     }
 }

@@ -64,7 +64,12 @@ import java.util.UUID;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableConfigurationProperties(HealthSettings.class)
-@Import({HttpApi.class, CoordinatorPeering.class, CoordinatorStreams.class})
+@Import({
+    HttpApi.class,
+    CoordinatorPeering.class,
+    CoordinatorStreams.class,
+    CoordinatorUploads.class
+})
 public class CoordinatorNode {
 
     /** The expected upper bound for a node restart or a failover. */

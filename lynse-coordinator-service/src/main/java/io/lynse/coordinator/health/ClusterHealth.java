@@ -8,11 +8,13 @@ import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.cluster.UploadReport;
 
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The latest probe results for each member address and each shard group. Only the group monitors
@@ -25,6 +27,7 @@ public final class ClusterHealth {
     private final Map<ShardGroupId, ReplicationLag> lags = new ConcurrentHashMap<>();
     private final Map<ShardGroupId, Lsn> committed = new ConcurrentHashMap<>();
     private final Map<String, Integer> formatLevels = new ConcurrentHashMap<>();
+    private volatile Supplier<Optional<UploadReport>> imageUploads = Optional::empty;
     private volatile boolean hasStreams;
 
     public void put(NodeStatus status) {
@@ -156,5 +159,15 @@ public final class ClusterHealth {
     /** Returns the group's status, or empty before its first evaluation. */
     public Optional<GroupStatus> group(ShardGroupId group) {
         return Optional.ofNullable(groups.get(group));
+    }
+
+    /** Sets the source of {@link #imageUploads}. */
+    public void trackImageUploads(Supplier<Optional<UploadReport>> reports) {
+        imageUploads = reports;
+    }
+
+    /** Returns this coordinator's uploads of the cluster image, or empty if it has no store. */
+    public Optional<UploadReport> imageUploads() {
+        return imageUploads.get();
     }
 }

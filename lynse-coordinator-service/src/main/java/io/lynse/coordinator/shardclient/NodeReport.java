@@ -6,6 +6,8 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.Role;
+import io.lynse.model.cluster.UploadReport;
+import io.lynse.wire.UploadWire;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.Unreached;
 
@@ -44,6 +46,7 @@ import java.util.stream.Collectors;
  *     one
  * @param formatLevel its {@link FormatLevel}
  * @param hasStreams whether it has ever stored a log event
+ * @param uploads the state of its uploads, or null if it has no object store
  */
 public record NodeReport(
         NodeId nodeId,
@@ -72,7 +75,8 @@ public record NodeReport(
         Epoch lastEpoch,
         boolean unverified,
         int formatLevel,
-        boolean hasStreams) {
+        boolean hasStreams,
+        @Nullable UploadReport uploads) {
 
     public NodeReport {
         unreachableMembers = Map.copyOf(unreachableMembers);
@@ -111,6 +115,7 @@ public record NodeReport(
                 new Epoch(reply.getLastEpoch()),
                 reply.getUnverified(),
                 reply.getFormatLevel(),
-                reply.getHasStreams());
+                reply.getHasStreams(),
+                reply.hasUploads() ? UploadWire.report(reply.getUploads()) : null);
     }
 }

@@ -40,6 +40,11 @@ public enum ProblemCode {
     TOO_FEW_ACTIVE_MEMBERS,
     /** The primary is the only in-sync member of a replicated shard group. */
     NO_ACTIVE_REPLICA,
+
+    /** A primary or the leading coordinator cannot upload to the object store. */
+    UPLOAD_FAILING,
+    /** A node has no object store, or a different one than the other nodes. */
+    OBJECT_STORE_NOT_CONFIGURED,
     /** No quorum of metadata owners is available. */
     METADATA_NO_QUORUM,
     /** The metadata is older than what this coordinator or a shard group has seen. */

@@ -589,7 +589,8 @@ class FailoverPolicyTest {
                         new Epoch(7),
                         false,
                         FormatLevel.STREAMS,
-                        false),
+                        false,
+                        null),
                 new Epoch(7),
                 DETECTION);
     }

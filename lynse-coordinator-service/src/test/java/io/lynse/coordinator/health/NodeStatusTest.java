@@ -156,7 +156,8 @@ class NodeStatusTest {
                         Epoch.NONE,
                         false,
                         FormatLevel.STREAMS,
-                        false),
+                        false,
+                        null),
                 "");
     }
 }

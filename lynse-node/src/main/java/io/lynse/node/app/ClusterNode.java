@@ -18,6 +18,7 @@ import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.node.config.HostPort;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.app.ShardSettings;
 import io.lynse.shard.host.HostSettings;
 import io.lynse.shard.host.ReplicaHost;
@@ -60,6 +61,7 @@ class ClusterNode {
             ShardSettings shard,
             LogApiSettings logs,
             Tls tls,
+            ConfiguredStore store,
             RequestBudgets budgets) {
         ClusterBlock cluster = node.cluster();
         return ReplicaHost.start(
@@ -73,7 +75,7 @@ class ClusterNode {
                         cluster.zone(),
                         cluster.groups(),
                         cluster.replicationFactor()),
-                shard.hostedMembers(logs),
+                shard.hostedMembers(logs, store),
                 node.nodeKeys(),
                 tls,
                 budgets::request);

@@ -11,6 +11,7 @@ import io.lynse.shard.metadata.MetadataOwner;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class GrpcLifecycle implements SmartLifecycle {
     private final ReplicaStreams streams;
     private final NodeMembership membership;
     private final MemberDriver member;
+    private final CheckpointUploader uploader;
     private final MetadataOwner owner;
     private final RequestBudgets budgets;
     private final GrpcSettings settings;
@@ -57,6 +59,7 @@ final class GrpcLifecycle implements SmartLifecycle {
             ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            CheckpointUploader uploader,
             MetadataOwner owner,
             RequestBudgets budgets,
             GrpcSettings settings,
@@ -68,6 +71,7 @@ final class GrpcLifecycle implements SmartLifecycle {
         this.streams = streams;
         this.membership = membership;
         this.member = member;
+        this.uploader = uploader;
         this.owner = owner;
         this.budgets = budgets;
         this.settings = settings;
@@ -104,6 +108,7 @@ final class GrpcLifecycle implements SmartLifecycle {
                             streams,
                             membership,
                             member,
+                            uploader,
                             owner,
                             budgets::request,
                             settings,

@@ -9,6 +9,7 @@ import io.lynse.http.backend.Backend;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.database.CollectionLimits;
 import io.lynse.shard.database.EngineBackend;
 import io.lynse.shard.grpc.Credentials;
@@ -28,6 +29,8 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
+import io.lynse.shard.upload.UploadResources;
 import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.DataDirectoryException;
 import io.lynse.storage.directory.StorageOpenException;
@@ -211,18 +214,39 @@ public class ShardNode {
     }
 
     @Bean
+    UploadResources uploadResources(ConfiguredStore store) {
+        return new UploadResources(store);
+    }
+
+    @Bean
+    CheckpointUploader uploader(
+            UploadResources resources,
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            ReplicaStreams streams) {
+        return CheckpointUploader.start(
+                resources, engine.storage(), membership, member, streams::pendingBlocks);
+    }
+
+    @Bean
     HybridClock clock() {
         return new HybridClock(System::currentTimeMillis);
     }
 
     @Bean
     Backend backend(
-            Engine engine, NodeMembership membership, HybridClock clock, HttpApiSettings api) {
+            Engine engine,
+            NodeMembership membership,
+            HybridClock clock,
+            CheckpointUploader uploader,
+            HttpApiSettings api) {
         return EngineBackend.create(
                 engine,
                 membership,
                 clock,
-                new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()));
+                new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()),
+                uploader::requestUpload);
     }
 
     @Bean
@@ -231,6 +255,7 @@ public class ShardNode {
             ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            CheckpointUploader uploader,
             MetadataOwner owner,
             RequestBudgets budgets,
             ShardSettings node,
@@ -243,6 +268,7 @@ public class ShardNode {
                 streams,
                 membership,
                 member,
+                uploader,
                 owner,
                 budgets,
                 settings,
@@ -327,9 +353,10 @@ public class ShardNode {
             ReplicaStreams streams,
             NodeMembership membership,
             CatchUp catchUp,
+            CheckpointUploader uploader,
             GrpcLifecycle grpc) {
         return new MemberMetrics(
-                engine, streams, membership, catchUp, grpc::staleCalls, Tags.empty());
+                engine, streams, membership, catchUp, uploader, grpc::staleCalls, Tags.empty());
     }
 
     @Bean

@@ -9,6 +9,7 @@ import io.lynse.shard.database.StandaloneLogBackend;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metrics.StreamServiceMetrics;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -36,11 +37,15 @@ class ShardNodeStreams {
 
     @Bean
     StandaloneStatusController standaloneStatusController(
-            Engine engine, StandaloneLogBackend backend, LogApiSettings logs) {
+            Engine engine,
+            StandaloneLogBackend backend,
+            CheckpointUploader uploader,
+            LogApiSettings logs) {
         return new StandaloneStatusController(
                 engine,
                 new StreamCensus(
-                        backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()));
+                        backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()),
+                uploader);
     }
 
     @Bean

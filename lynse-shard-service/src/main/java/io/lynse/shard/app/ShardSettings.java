@@ -2,6 +2,7 @@ package io.lynse.shard.app;
 
 import io.lynse.engine.EngineSettings;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.host.MemberSettings;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
@@ -109,9 +110,9 @@ public record ShardSettings(
     }
 
     /** Returns the settings of the members that an equal node hosts. */
-    public MemberSettings hostedMembers(LogApiSettings logs) {
+    public MemberSettings hostedMembers(LogApiSettings logs, ConfiguredStore store) {
         return new MemberSettings(
-                this::engineIn, streamOptions(logs), replication(), catchUp(), stopWait);
+                this::engineIn, streamOptions(logs), replication(), catchUp(), stopWait, store);
     }
 
     static StreamServices.Options streamOptions(LogApiSettings logs) {

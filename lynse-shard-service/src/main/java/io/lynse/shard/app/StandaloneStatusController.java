@@ -4,6 +4,10 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineHealth;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamDistribution;
+import io.lynse.http.shards.UploadSummary;
+import io.lynse.model.cluster.UploadReport;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.shard.upload.CheckpointUploader;
 
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -17,10 +21,12 @@ import java.util.Map;
 final class StandaloneStatusController {
     private final Engine engine;
     private final StreamCensus streams;
+    private final CheckpointUploader uploader;
 
-    StandaloneStatusController(Engine engine, StreamCensus streams) {
+    StandaloneStatusController(Engine engine, StreamCensus streams, CheckpointUploader uploader) {
         this.engine = engine;
         this.streams = streams;
+        this.uploader = uploader;
     }
 
     @GetMapping("/api/v1/cluster/status")
@@ -32,7 +38,13 @@ final class StandaloneStatusController {
         data.put("node_count", 1);
         data.put("nodes", List.of(node(serving)));
         distribution.addTo(data, serving ? engine.catalog().collections().size() : 0);
+        uploader.report().ifPresent(report -> summary(report).addTo(data));
         return Map.of("data", data);
+    }
+
+    private static UploadSummary summary(UploadReport report) {
+        var group = new UploadSummary.GroupUploads(BucketLayout.STANDALONE_GROUP.value(), report);
+        return new UploadSummary(report.location(), List.of(group), null);
     }
 
     private boolean isDegraded() {

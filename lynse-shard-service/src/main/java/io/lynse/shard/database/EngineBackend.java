@@ -20,9 +20,14 @@ public final class EngineBackend {
      *
      * @param clock supplies the order stamps of new rows; this method advances it past every stored
      *     stamp
+     * @param onCheckpoint runs after each checkpoint that a client requests
      */
     public static Backend create(
-            Engine engine, NodeMembership membership, HybridClock clock, CollectionLimits limits) {
+            Engine engine,
+            NodeMembership membership,
+            HybridClock clock,
+            CollectionLimits limits,
+            Runnable onCheckpoint) {
         clock.observe(engine.largestStamp());
         var entries = new StandaloneEntries(new StandaloneWriter(engine, membership));
         var catalog = new EngineCatalog(engine, membership, entries);
@@ -31,6 +36,6 @@ public final class EngineBackend {
                 new RowWrites(engine, membership, catalog, entries, clock, limits),
                 new EngineSearch(engine, membership, catalog),
                 new EngineReads(engine, membership, catalog),
-                new EngineMaintenance(engine, membership, catalog, entries));
+                new EngineMaintenance(engine, membership, catalog, entries, onCheckpoint));
     }
 }

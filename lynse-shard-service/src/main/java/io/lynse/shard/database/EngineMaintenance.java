@@ -30,16 +30,19 @@ final class EngineMaintenance implements MaintenanceOperations {
     private final NodeMembership membership;
     private final EngineCatalog catalog;
     private final StandaloneEntries entries;
+    private final Runnable onCheckpoint;
 
     EngineMaintenance(
             Engine engine,
             NodeMembership membership,
             EngineCatalog catalog,
-            StandaloneEntries entries) {
+            StandaloneEntries entries,
+            Runnable onCheckpoint) {
         this.engine = engine;
         this.membership = membership;
         this.catalog = catalog;
         this.entries = entries;
+        this.onCheckpoint = onCheckpoint;
     }
 
     /**
@@ -108,7 +111,9 @@ final class EngineMaintenance implements MaintenanceOperations {
     @Override
     public void persist(CollectionName name, Durability durability, Deadline deadline) {
         catalog.describeCollection(name);
-        if (durability == Durability.CHECKPOINT) engine.checkpoint();
+        if (durability != Durability.CHECKPOINT) return;
+        engine.checkpoint();
+        onCheckpoint.run();
     }
 
     @Override

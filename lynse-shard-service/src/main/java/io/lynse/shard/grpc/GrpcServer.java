@@ -22,6 +22,7 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.SnapshotLeases;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
@@ -73,6 +74,7 @@ public final class GrpcServer {
             @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            @Nullable CheckpointUploader uploader,
             MetadataOwner owner,
             Supplier<RequestMemory> memoryFactory,
             GrpcSettings settings,
@@ -87,6 +89,7 @@ public final class GrpcServer {
                         streams,
                         membership,
                         member,
+                        uploader,
                         memoryFactory,
                         settings.entryBytes(),
                         version,
@@ -149,8 +152,8 @@ public final class GrpcServer {
     }
 
     /**
-     * Starts a server without log streams, whose snapshot rate limit is not shared with other
-     * replicas.
+     * Starts a server without log streams and uploads, whose snapshot rate limit is not shared with
+     * other replicas.
      */
     public static GrpcServer start(
             Engine engine,
@@ -170,6 +173,7 @@ public final class GrpcServer {
                 null,
                 membership,
                 member,
+                null,
                 owner,
                 memoryFactory,
                 settings,
@@ -192,6 +196,7 @@ public final class GrpcServer {
             @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            @Nullable CheckpointUploader uploader,
             MetadataOwner owner,
             Supplier<RequestMemory> memoryFactory,
             GrpcSettings settings,
@@ -207,6 +212,7 @@ public final class GrpcServer {
                         streams,
                         membership,
                         member,
+                        uploader,
                         owner,
                         memoryFactory,
                         settings,

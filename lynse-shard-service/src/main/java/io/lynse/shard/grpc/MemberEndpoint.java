@@ -13,6 +13,7 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.snapshot.CatchUpSettings;
 import io.lynse.shard.snapshot.SnapshotLeases;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.resource.RateLimiter;
 
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class MemberEndpoint implements AutoCloseable {
             ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            CheckpointUploader uploader,
             Supplier<RequestMemory> memoryFactory,
             CatchUpSettings catchUp,
             RateLimiter snapshotRate,
@@ -64,6 +66,7 @@ public final class MemberEndpoint implements AutoCloseable {
                         streams,
                         membership,
                         member,
+                        uploader,
                         memoryFactory,
                         RequestMemory.BLOCK_BYTES_MAX,
                         version,

@@ -32,8 +32,10 @@ import io.lynse.shard.replication.Event.Consistency;
 import io.lynse.shard.replication.MemberReport;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.IndexWire;
+import io.lynse.wire.UploadWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
 import io.lynse.wire.v1.BatchSearchReply;
@@ -63,6 +65,8 @@ import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.Unreached;
+import io.lynse.wire.v1.UploadCheckpointReply;
+import io.lynse.wire.v1.UploadCheckpointRequest;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteReply;
 
@@ -88,6 +92,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final @Nullable ReplicaStreams streams;
     private final NodeMembership membership;
     private final MemberDriver member;
+    private final @Nullable CheckpointUploader uploader;
     private final LeaseGate leases;
     private final Supplier<RequestMemory> memoryFactory;
     private final long entryBytesMax;
@@ -99,6 +104,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * Creates the service.
      *
      * @param streams null if the engine was opened without the stream format
+     * @param uploader null if the node does not support an object store
      * @param memoryFactory creates the request memory of each call
      * @param entryBytesMax the size limit of an entry or query batch
      * @param version the build version, reported in probes
@@ -110,6 +116,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             @Nullable ReplicaStreams streams,
             NodeMembership membership,
             MemberDriver member,
+            @Nullable CheckpointUploader uploader,
             Supplier<RequestMemory> memoryFactory,
             long entryBytesMax,
             String version,
@@ -120,6 +127,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.leases = new LeaseGate(progress(engine));
         this.membership = membership;
         this.member = member;
+        this.uploader = uploader;
         this.memoryFactory = memoryFactory;
         this.entryBytesMax = entryBytesMax;
         this.version = version;
@@ -320,10 +328,25 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 Replies.toleratingCancel(reply),
                 () -> {
                     requireReadable(request.getFence());
-                    return CheckpointReply.newBuilder()
-                            .setFoldedLsn(engine.checkpoint().value())
-                            .build();
+                    Lsn covered = engine.checkpoint();
+                    if (uploader != null) uploader.requestUpload();
+                    return CheckpointReply.newBuilder().setFoldedLsn(covered.value()).build();
                 });
+    }
+
+    @Override
+    public void uploadCheckpoint(
+            UploadCheckpointRequest request, StreamObserver<UploadCheckpointReply> reply) {
+        Replies.respond(Replies.toleratingCancel(reply), () -> uploadReply(request));
+    }
+
+    private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {
+        if (uploader == null) throw CheckpointUploader.noStore();
+        // A strong read rejects a deposed primary, which could lack acknowledged writes.
+        member.read(Fences.fence(request.getFence()), Consistency.STRONG, Deadlines.current());
+        return UploadCheckpointReply.newBuilder()
+                .setManifestKey(uploader.uploadNow(Deadlines.current()))
+                .build();
     }
 
     @Override
@@ -387,6 +410,8 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (rebuild.phase() != CatchUpProgress.Phase.NONE) {
             response.setFiles(rebuildProgress(rebuild));
         }
+        if (uploader != null)
+            uploader.report().map(UploadWire::message).ifPresent(response::setUploads);
         if (report.leads()) response.setCompared(checksumStatus(report));
         viewResult
                 .unreached()

@@ -8,6 +8,7 @@ import io.lynse.model.HybridClock;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.MemberClients;
 import io.lynse.shard.stream.StreamServices;
+import io.lynse.shard.upload.UploadResources;
 import io.lynse.storage.log.LogSettings;
 import io.lynse.storage.resource.RateLimiter;
 
@@ -36,6 +37,7 @@ final class MemberResources implements AutoCloseable {
     final Supplier<RequestMemory> memoryFactory;
     final String version;
     final StreamServices streams;
+    final UploadResources uploads;
 
     private final EngineResources engines;
     private final AtomicBoolean warmUpPending = new AtomicBoolean(true);
@@ -50,6 +52,7 @@ final class MemberResources implements AutoCloseable {
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         this.engines = new EngineResources(settings.engine().apply(dataDir));
         this.streams = new StreamServices(settings.streams());
+        this.uploads = new UploadResources(settings.store());
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;
         this.version = version;
@@ -67,6 +70,7 @@ final class MemberResources implements AutoCloseable {
 
     @Override
     public void close() {
+        uploads.close();
         clients.close();
         streams.close();
         engines.close();

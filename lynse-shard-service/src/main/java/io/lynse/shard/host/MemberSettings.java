@@ -1,6 +1,7 @@
 package io.lynse.shard.host;
 
 import io.lynse.engine.EngineSettings;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replication.ReplicationSettings;
 import io.lynse.shard.snapshot.CatchUpSettings;
@@ -21,7 +22,8 @@ public record MemberSettings(
         StreamServices.Options streams,
         ReplicationSettings replication,
         CatchUpSettings catchUp,
-        Duration stopWait) {
+        Duration stopWait,
+        ConfiguredStore store) {
 
     public static final MemberSettings DEFAULT =
             new MemberSettings(
@@ -29,5 +31,6 @@ public record MemberSettings(
                     StreamServices.Options.DEFAULT,
                     MemberDriver.SETTINGS,
                     CatchUpSettings.DEFAULT,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    ConfiguredStore.NONE);
 }

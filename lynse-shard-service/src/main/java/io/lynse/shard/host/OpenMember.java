@@ -9,6 +9,7 @@ import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ record OpenMember(
         String name,
         Engine engine,
         MemberDriver driver,
+        CheckpointUploader uploader,
         MemberEndpoint endpoint,
         MemberMetrics metrics) {
 
@@ -57,6 +59,13 @@ record OpenMember(
                             shared.settings.replication(),
                             System::nanoTime);
             ReplicaStreams streams = shared.streams.streamsOf(engine);
+            var uploader =
+                    CheckpointUploader.start(
+                            shared.uploads,
+                            engine.storage(),
+                            membership,
+                            driver,
+                            streams::pendingBlocks);
             var endpoint =
                     new MemberEndpoint(
                             name,
@@ -64,6 +73,7 @@ record OpenMember(
                             streams,
                             membership,
                             driver,
+                            uploader,
                             shared.memoryFactory,
                             shared.settings.catchUp(),
                             shared.snapshotRate,
@@ -74,9 +84,10 @@ record OpenMember(
                             streams,
                             membership,
                             catchUp,
+                            uploader,
                             endpoint::staleCalls,
                             HostMetrics.tags(name));
-            return new OpenMember(name, engine, driver, endpoint, metrics);
+            return new OpenMember(name, engine, driver, uploader, endpoint, metrics);
         } catch (IOException | RuntimeException | Error failure) {
             engine.close();
             throw failure;
@@ -88,7 +99,8 @@ record OpenMember(
         try (engine;
                 endpoint) {
             // Closing the driver completes the writes and reads that wait for other members.
-            try (driver) {
+            try (driver;
+                    uploader) {
                 endpoint.stop(CALL_GRACE_PERIOD);
             }
             while (!endpoint.awaitIdle(Deadline.after(WARNING_INTERVAL))) {

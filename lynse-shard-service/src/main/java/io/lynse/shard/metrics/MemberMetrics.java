@@ -9,6 +9,7 @@ import io.lynse.shard.membership.MembershipPolicy;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.storage.log.RetentionClaim;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -28,6 +29,7 @@ public final class MemberMetrics implements MeterBinder {
     private final ReplicaStreams streams;
     private final NodeMembership membership;
     private final CatchUp catchUp;
+    private final CheckpointUploader uploader;
     private final LongSupplier staleCalls;
     private final Tags tags;
 
@@ -41,12 +43,14 @@ public final class MemberMetrics implements MeterBinder {
             ReplicaStreams streams,
             NodeMembership membership,
             CatchUp catchUp,
+            CheckpointUploader uploader,
             LongSupplier staleCalls,
             Tags tags) {
         this.engine = engine;
         this.streams = streams;
         this.membership = membership;
         this.catchUp = catchUp;
+        this.uploader = uploader;
         this.staleCalls = staleCalls;
         this.tags = tags;
     }
@@ -61,6 +65,7 @@ public final class MemberMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        new UploadMetrics(uploader, tags).bindTo(registry);
         // These metric names come from LynseDB. In Lynse, every existing database and collection is
         // open.
         FunctionCounter.builder(

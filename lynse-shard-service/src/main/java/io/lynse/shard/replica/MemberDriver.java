@@ -438,6 +438,15 @@ public final class MemberDriver implements AutoCloseable {
         return current == null ? null : current.member().failure();
     }
 
+    /**
+     * Returns the group and epoch in which this node is the primary and has applied its inherited
+     * log, or null. Never blocks.
+     */
+    public @Nullable Fence servingFence() {
+        Running current = running;
+        return current == null ? null : current.member().readableFence();
+    }
+
     /** Returns whether this node is shutting down. */
     public boolean isDraining() {
         return shutdown.begun();

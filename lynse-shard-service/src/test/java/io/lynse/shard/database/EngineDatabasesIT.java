@@ -334,7 +334,8 @@ class EngineDatabasesIT {
                 NodeMembership.open(
                         engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
         backend =
-                EngineBackend.create(engine, membership, new HybridClock(() -> wallMillis), limits);
+                EngineBackend.create(
+                        engine, membership, new HybridClock(() -> wallMillis), limits, () -> {});
     }
 
     private void add(Ids ids, int count) {

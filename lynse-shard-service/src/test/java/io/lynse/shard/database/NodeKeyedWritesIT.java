@@ -193,7 +193,11 @@ class NodeKeyedWritesIT {
                         engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
         backend =
                 EngineBackend.create(
-                        engine, membership, new HybridClock(System::currentTimeMillis), limits);
+                        engine,
+                        membership,
+                        new HybridClock(System::currentTimeMillis),
+                        limits,
+                        () -> {});
     }
 
     private Ids write(@Nullable Ids ids, int count, @Nullable IdempotencyKey key) {

@@ -31,6 +31,7 @@ import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.grpc.Credentials;
 import io.lynse.shard.grpc.MemberClients;
@@ -157,7 +158,8 @@ class ReplicaHostIT {
                         memberSettings.streams(),
                         memberSettings.replication(),
                         memberSettings.catchUp(),
-                        Duration.ZERO);
+                        Duration.ZERO,
+                        ConfiguredStore.NONE);
         start(0);
         var registry = new SimpleMeterRegistry();
         host.bindTo(registry);

@@ -8,23 +8,23 @@ import java.util.zip.CRC32;
 /**
  * Computes the checksum of a {@link CheckpointFile} incrementally, as its bytes arrive in order.
  */
-final class FileChecksum {
+public final class FileChecksum {
 
     private final CheckpointFile file;
     private final CRC32 crc = new CRC32();
     private long bytes;
     private long footer; // The bytes after the checksummed prefix, big-endian.
 
-    FileChecksum(CheckpointFile file) {
+    public FileChecksum(CheckpointFile file) {
         this.file = file;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Adds the remaining bytes of the buffer without changing its position. */
-    void add(ByteBuffer chunk) {
+    public void add(ByteBuffer chunk) {
         ByteBuffer part = chunk.duplicate();
         int covered = (int) Math.clamp(file.checksummedBytes() - bytes, 0, part.remaining());
         crc.update(part.slice(part.position(), covered));
@@ -35,7 +35,7 @@ final class FileChecksum {
     }
 
     /** Returns whether the file is complete and matches the checksum in the manifest. */
-    boolean matches() {
+    public boolean matches() {
         boolean footerMatches =
                 file.bytes() - file.checksummedBytes() != Long.BYTES
                         || footer == Integer.toUnsignedLong(file.crc32());

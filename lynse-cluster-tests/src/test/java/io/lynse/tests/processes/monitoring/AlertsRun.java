@@ -35,28 +35,42 @@ class AlertsRun {
 
     /** The alerts that this run does not trigger, with the reason. */
     private static final Map<String, String> SKIPPED_ALERTS =
-            Map.of(
-                    "LynseMembersDiffer",
-                    "no external fault writes a wrong row with a valid checksum; DivergenceIT"
-                            + " injects one into a replica, and alerts-test.yaml tests the rule",
-                    "LynseNodeDown",
-                    "needs equal nodes; EqualNodeAlertsE2E triggers it",
-                    "LynseGroupLacksMembers",
-                    "needs equal nodes; EqualNodeAlertsE2E triggers it",
-                    "LynseNodeNotReady",
-                    "needs equal nodes; alerts-test.yaml tests the rule",
-                    "LynseMemberNotRunning",
-                    "needs equal nodes; alerts-test.yaml tests the rule",
-                    "LynseMoveStuck",
-                    "needs equal nodes; alerts-test.yaml tests the rule",
-                    "LynseDrainStuck",
-                    "needs equal nodes; alerts-test.yaml tests the rule",
-                    "LynseLogQueriesRejected",
-                    "this run sends no log traffic; alerts-test.yaml tests the rule",
-                    "LynseLogQueriesIncomplete",
-                    "this run sends no log traffic; alerts-test.yaml tests the rule",
-                    "LynseLogEventsRefused",
-                    "this run sends no log traffic; alerts-test.yaml tests the rule");
+            Map.ofEntries(
+                    Map.entry(
+                            "LynseMembersDiffer",
+                            "no external fault writes a wrong row with a valid checksum;"
+                                + " DivergenceIT injects one into a replica, and alerts-test.yaml"
+                                + " tests the rule"),
+                    Map.entry("LynseNodeDown", "needs equal nodes; EqualNodeAlertsE2E triggers it"),
+                    Map.entry(
+                            "LynseGroupLacksMembers",
+                            "needs equal nodes; EqualNodeAlertsE2E triggers it"),
+                    Map.entry(
+                            "LynseNodeNotReady",
+                            "needs equal nodes; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseMemberNotRunning",
+                            "needs equal nodes; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseMoveStuck", "needs equal nodes; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseDrainStuck",
+                            "needs equal nodes; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseLogQueriesRejected",
+                            "this run sends no log traffic; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseLogQueriesIncomplete",
+                            "this run sends no log traffic; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseLogEventsRefused",
+                            "this run sends no log traffic; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseUploadsFailing",
+                            "this run has no object store; alerts-test.yaml tests the rule"),
+                    Map.entry(
+                            "LynseRestorePointOld",
+                            "this run has no object store; alerts-test.yaml tests the rule"));
 
     /**
      * A fault and the alerts that it must trigger.

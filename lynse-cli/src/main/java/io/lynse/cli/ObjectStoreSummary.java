@@ -1,0 +1,33 @@
+package io.lynse.cli;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Formats the uploads that {@code /api/v1/cluster/status} reports. */
+final class ObjectStoreSummary {
+    private ObjectStoreSummary() {}
+
+    /**
+     * Returns the lines of the summary, or none if the server has no object store.
+     *
+     * @param status the {@code data} of the response
+     */
+    static List<String> lines(JsonNode status) {
+        JsonNode store = status.path("object_store");
+        if (!store.isObject()) return List.of();
+        var lines = new ArrayList<String>();
+        lines.add("object store " + store.path("location").asString("?"));
+        lines.add("  pending uploads    " + status.path("pending_uploads").asLong(0));
+        lines.add("  restore point age  " + age(store.path("restore_point_age_seconds")));
+        String error = store.path("last_error").asString("");
+        if (!error.isEmpty()) lines.add("  last error         " + error);
+        return lines;
+    }
+
+    private static String age(JsonNode seconds) {
+        if (!seconds.isNumber()) return "unknown";
+        return seconds.asLong() == 0 ? "0 s (has every write)" : seconds.asLong() + " s";
+    }
+}

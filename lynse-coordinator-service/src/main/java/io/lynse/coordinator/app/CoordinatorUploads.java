@@ -1,0 +1,34 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.lease.LeaseElector;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.upload.ImageUploader;
+import io.lynse.model.cluster.UploadReport;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the upload of the cluster image to a {@link CoordinatorNode}. */
+@Configuration(proxyBeanMethods = false)
+class CoordinatorUploads {
+    @Bean(initMethod = "start")
+    ImageUploader imageUploader(
+            ConfiguredStore store,
+            MetadataAuthority authority,
+            LeaseElector lease,
+            ClusterHealth health,
+            MeterRegistry registry) {
+        var uploader = new ImageUploader(store, authority, lease);
+        health.trackImageUploads(uploader::report);
+        Gauge.builder(
+                        "lynse.image.upload.failing",
+                        () -> uploader.report().filter(UploadReport::isFailing).isPresent() ? 1 : 0)
+                .description("1 if the last upload of the cluster image failed")
+                .register(registry);
+        return uploader;
+    }
+}

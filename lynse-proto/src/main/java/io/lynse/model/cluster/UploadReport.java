@@ -1,0 +1,36 @@
+package io.lynse.model.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+
+/**
+ * The state of one writer's uploads to the object store.
+ *
+ * @param location the store's bucket and prefix, without secrets
+ * @param pendingCheckpoints 1 if the restore point lacks a change or is not known, otherwise 0
+ * @param pendingBlocks the sealed log blocks that are not in the store
+ * @param restorePointAge the time since the oldest change that the restore point lacks, or zero if
+ *     it lacks none; null if no restore point is known
+ * @param lastError why the last upload failed; empty if it succeeded
+ */
+public record UploadReport(
+        String location,
+        int pendingCheckpoints,
+        int pendingBlocks,
+        @Nullable Duration restorePointAge,
+        String lastError) {
+
+    /** Returns the report of a process that has a store but is not the current writer. */
+    public static UploadReport inactive(String location) {
+        return new UploadReport(location, 0, 0, null, "");
+    }
+
+    public int pendingUploads() {
+        return pendingCheckpoints + pendingBlocks;
+    }
+
+    public boolean isFailing() {
+        return !lastError.isEmpty();
+    }
+}

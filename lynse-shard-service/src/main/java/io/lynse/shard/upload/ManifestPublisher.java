@@ -1,0 +1,178 @@
+package io.lynse.shard.upload;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestBlock;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.UploadPlan;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.storage.dataset.CheckpointFile;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.streams.StreamInventory;
+import io.lynse.streams.segment.SegmentObject;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Reads and replaces a group's restore point during one primary epoch, or during one run of a
+ * standalone node. Its methods block, and only one thread at a time may call them.
+ */
+final class ManifestPublisher {
+    private final ObjectStore store;
+    private final BucketReader bucket;
+    private final UploadSource source;
+    private final UploadTarget target;
+    private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
+    private @Nullable String aheadKey;
+    private boolean published;
+
+    ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target) {
+        this.store = store;
+        this.bucket = new BucketReader(store);
+        this.source = source;
+        this.target = target;
+    }
+
+    /** Returns the target with its upload epoch, once publishing is allowed. Thread-safe. */
+    Optional<UploadTarget> confirmedTarget() {
+        return Optional.ofNullable(plan)
+                .map(known -> new UploadTarget(target.cluster(), target.group(), known.epoch()));
+    }
+
+    /**
+     * Returns the restore point, after checking that this member may replace it.
+     *
+     * @throws LynseException Conflict if the store has newer data than this member
+     */
+    Optional<StoredManifest> inspect() {
+        Optional<StoredManifest> found = readRestorePoint();
+        UploadPlan known = plan;
+        if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
+            requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
+        }
+        if (known != null
+                && published
+                && found.filter(it -> it.epoch().equals(known.epoch())).isEmpty()) {
+            // The store has lost this epoch's manifests, so its files cannot be reused either.
+            plan = known.next(List.of());
+            published = false;
+        }
+        if (known == null) {
+            Epoch epoch =
+                    target.needsEpoch()
+                            ? bucket.highestEpoch(target.cluster(), target.group()).next()
+                            : target.epoch();
+            plan = UploadPlan.start(target.cluster(), target.group(), epoch);
+        }
+        return found;
+    }
+
+    /** A corrupt manifest restores nothing, so it must not prevent its own replacement. */
+    private Optional<StoredManifest> readRestorePoint() {
+        try {
+            return bucket.restorePoint(target.cluster(), target.group());
+        } catch (ObjectStoreException failed) {
+            if (failed.failure() != ObjectStoreException.StoreFailure.CORRUPT) throw failed;
+            return Optional.empty();
+        }
+    }
+
+    private void requireNotAhead(StoredManifest found, Epoch own) {
+        boolean laterEpoch = !own.equals(Epoch.NONE) && found.epoch().compareTo(own) >= 0;
+        // The key is remembered, because the evidence disappears when the log is trimmed.
+        boolean laterWrites =
+                found.key().equals(aheadKey)
+                        || (plan == null
+                                && RestorePointPolicy.isAhead(
+                                        found.epoch(), found.lsn(), source.history()));
+        if (!laterEpoch && !laterWrites) return;
+        if (!source.isAsynchronous()) aheadKey = found.key();
+        String manifests =
+                BucketLayout.manifestsPrefix(found.cluster(), found.group(), found.epoch());
+        throw new LynseException(
+                new LynseError.Conflict(
+                        ("uploads are suspended, because the restore point %s (LSN %s, complete"
+                             + " until %s) is newer than this node's data. Restore from it, or"
+                             + " discard it by moving the objects under %s out of the store")
+                                .formatted(
+                                        store.locate(found.key()),
+                                        found.lsn(),
+                                        found.completeUntil(),
+                                        store.locate(manifests))));
+    }
+
+    /** Takes a checkpoint, uploads its missing files, and then stores its manifest. */
+    StoredManifest publish() {
+        source.requireIntact();
+        Instant completeUntil = Instant.now();
+        source.requireTarget(target);
+        StoredManifest manifest;
+        try (SnapshotLease lease = source.lease()) {
+            StreamInventory inventory = StreamInventory.of(lease);
+            manifest =
+                    uploadFiles(lease)
+                            .manifest(
+                                    lease.lsn(),
+                                    completeUntil,
+                                    inventory.lastSequence(),
+                                    inventory.blocks().stream()
+                                            .map(ManifestPublisher::block)
+                                            .toList());
+        }
+        // The upload may have taken long, so corruption may have been found in the meantime.
+        source.requireIntact();
+        source.requireTarget(target);
+        store.put(manifest.key(), manifest.encode());
+        published = true;
+        return manifest;
+    }
+
+    private UploadPlan uploadFiles(SnapshotLease lease) {
+        List<SnapshotFile> files =
+                lease.manifest().files().stream().map(ManifestPublisher::file).toList();
+        UploadPlan attempt =
+                Objects.requireNonNull(plan, "inspect must be called first").next(files);
+        plan = attempt;
+        for (ManifestFile missing : attempt.missing()) {
+            source.requireTarget(target);
+            var content = new LeasedFile(lease, files.indexOf(missing.file()));
+            try {
+                store.put(missing.key(), missing.file().bytes(), content);
+            } catch (ObjectStoreException failed) {
+                content.rethrowFailure();
+                throw failed;
+            }
+            attempt = attempt.uploaded(missing);
+            plan = attempt;
+        }
+        return attempt;
+    }
+
+    private static SnapshotFile file(CheckpointFile file) {
+        return new SnapshotFile(file.path(), file.bytes(), file.checksummedBytes(), file.crc32());
+    }
+
+    private static ManifestBlock block(StreamInventory.InventoryBlock block) {
+        return new ManifestBlock(
+                block.stream(),
+                block.firstSequence(),
+                block.objects().stream().map(ManifestPublisher::segment).toList());
+    }
+
+    private static ManifestSegment segment(SegmentObject object) {
+        return new ManifestSegment(
+                object.key(), object.description().bytes(), object.description().crc32());
+    }
+}
