@@ -66,15 +66,8 @@ abstract class ObjectStoreContract {
 
     @Test
     void truncatedSourceStoresNothing() {
-        for (int bytes : List.of(1, S3ObjectStore.PART_BYTES)) {
-            ObjectStore.ObjectContent source =
-                    offset -> new ByteArrayInputStream(new byte[bytes - (int) offset]);
-            assertFails(
-                    () -> store.put("a/b", bytes + 1L, source),
-                    StoreFailure.UNAVAILABLE,
-                    "a/b",
-                    "shorter");
-        }
+        assertTruncatedSourceFails(1);
+        assertTruncatedSourceFails(S3ObjectStore.PART_BYTES);
         assertThat(store.list("")).isEmpty();
         assertThat(store.listDirectories("")).isEmpty();
     }
@@ -110,6 +103,16 @@ abstract class ObjectStoreContract {
             assertThatIllegalArgumentException().isThrownBy(() -> store.delete(key));
             assertThatIllegalArgumentException().isThrownBy(() -> store.list(key));
         }
+    }
+
+    void assertTruncatedSourceFails(int bytes) {
+        ObjectStore.ObjectContent source =
+                offset -> new ByteArrayInputStream(new byte[bytes - (int) offset]);
+        assertFails(
+                () -> store.put("a/b", bytes + 1L, source),
+                StoreFailure.UNAVAILABLE,
+                "a/b",
+                "shorter");
     }
 
     byte[] read(String key, long offset) throws IOException {

@@ -64,12 +64,10 @@ abstract class S3StoreContract extends ObjectStoreContract {
     }
 
     @Test
-    @Override
-    void truncatedSourceStoresNothing() {
-        super.truncatedSourceStoresNothing();
+    void failedMultipartUploadIsAborted() {
+        assertTruncatedSourceFails(S3ObjectStore.PART_BYTES);
         try (S3Client client = client(endpoint())) {
             assertThat(client.listMultipartUploads(request -> request.bucket(BUCKET)).uploads())
-                    .as("the multipart upload is aborted")
                     .isEmpty();
         }
     }
