@@ -52,7 +52,7 @@
       <properties>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
-        <test>SimulationPropertyTest,HostSimulationPropertyTest</test>
+        <test>SimulationPropertyTest,HostSimulationPropertyTest,BucketSimulationPropertyTest</test>
       </properties>
     </profile>
     <!-- mvn -Plinearizability -Dlynse.seeds=10 -Dlynse.seed=1 verify -->

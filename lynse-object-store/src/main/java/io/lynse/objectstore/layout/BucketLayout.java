@@ -232,7 +232,8 @@ public final class BucketLayout {
 
     private static long number(String text) {
         long number = Long.parseLong(text);
-        if (!digits(number).equals(text)) throw new IllegalArgumentException(text);
+        if (text.length() != DIGITS || text.charAt(0) < '0')
+            throw new IllegalArgumentException(text);
         return number;
     }
 

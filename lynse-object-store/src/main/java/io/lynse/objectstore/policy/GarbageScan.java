@@ -48,17 +48,18 @@ public final class GarbageScan {
 
     /**
      * Returns manifests that cover all objects of other clusters that a restored cluster needs. A
-     * group only ever drops such references, so its oldest retained manifests cover the later ones.
+     * group only ever drops such references, so the oldest manifest of each epoch covers the rest.
      */
     private static List<StoredManifest> dependencies(
             ObjectStore store, StoredRestorePlan plan, Instant cutoff) {
         var reader = new BucketReader(store);
-        Map<ShardGroupId, GroupRoots> roots =
-                SweepPolicy.roots(
-                        plan.cluster(),
-                        store.list(BucketLayout.groupsPrefix(plan.cluster())),
-                        cutoff);
-        var manifests = new ArrayList<>(read(reader, roots).values());
+        List<ObjectInfo> listing = store.list(BucketLayout.groupsPrefix(plan.cluster()));
+        // A manifest needs its objects until its own cluster has deleted it, whatever its age.
+        var manifests =
+                new ArrayList<>(
+                        read(reader, SweepPolicy.roots(plan.cluster(), listing, Instant.MIN))
+                                .values());
+        Map<ShardGroupId, GroupRoots> roots = SweepPolicy.roots(plan.cluster(), listing, cutoff);
         for (StoredManifest source : plan.source().manifests()) {
             GroupRoots own = roots.get(source.group());
             if (own == null || !own.hasHorizon()) manifests.add(source);

@@ -3,6 +3,8 @@ package io.lynse.tests.simulation.bugs;
 import io.lynse.metadata.Durability;
 import io.lynse.tests.simulation.PlantedBug;
 import io.lynse.tests.simulation.Simulation;
+import io.lynse.tests.simulation.bucket.BucketBug;
+import io.lynse.tests.simulation.bucket.BucketSimulation;
 import io.lynse.tests.simulation.hosts.HostSimulation;
 
 import java.util.LinkedHashMap;
@@ -93,6 +95,12 @@ final class PlantedBugs {
         ALL.put("noFloor", DiskBugs.NoFloor::new);
         ALL.put("removedBeforeInSync", PlacementBugs.RemovedBeforeInSync::new);
         ALL.put("memberNameReused", PlacementBugs.MemberNameReused::new);
+        ALL.put("unfencedPublish", BucketBugs.UnfencedPublish::new);
+        ALL.put("uploadBeforeInherited", BucketBugs.UploadBeforeInherited::new);
+        ALL.put("deleteBeforeCommit", BucketBugs.DeleteBeforeCommit::new);
+        ALL.put("deposedPrimarySweeps", BucketBugs.DeposedPrimarySweeps::new);
+        ALL.put("sweepWithoutGrace", BucketBugs.SweepWithoutGrace::new);
+        ALL.put("sweepIgnoresSuccessor", BucketBugs.SweepIgnoresSuccessor::new);
     }
 
     /** Runs one seed with the named bug, in the simulation that covers the bug. */
@@ -100,6 +108,8 @@ final class PlantedBugs {
         PlantedBug bug = Objects.requireNonNull(ALL.get(name)).get();
         if (bug instanceof PlacementBugs.OnHosts) {
             HostSimulation.run(seed, bug, false);
+        } else if (bug instanceof BucketBug bucketBug) {
+            BucketSimulation.run(seed, bucketBug, false);
         } else {
             Simulation.run(seed, bug, false);
         }

@@ -123,7 +123,25 @@ class PlantedBugsTest {
                     arguments("noWitness", 41, "a member on an outdated disk is never the primary"),
                     arguments("noFloor", 38, "a member on an outdated disk is never the primary"),
                     arguments("removedBeforeInSync", 5, "no move lowers the in-sync count"),
-                    arguments("memberNameReused", 1, "no false rollback is detected"));
+                    arguments("memberNameReused", 1, "no false rollback is detected"),
+                    arguments("unfencedPublish", 1, "the restore point never goes back"),
+                    arguments("uploadBeforeInherited", 1, "the restore point never goes back"),
+                    arguments(
+                            "deleteBeforeCommit",
+                            3,
+                            "every event is in exactly one readable block"),
+                    arguments(
+                            "deposedPrimarySweeps",
+                            1,
+                            "a retained manifest restores to a committed state"),
+                    arguments(
+                            "sweepWithoutGrace",
+                            1,
+                            "a retained manifest restores to a committed state"),
+                    arguments(
+                            "sweepIgnoresSuccessor",
+                            2,
+                            "a retained manifest restores to a committed state"));
 
     @Test
     void everyPlantedBugHasASeed() {

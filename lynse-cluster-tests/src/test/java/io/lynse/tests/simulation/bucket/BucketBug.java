@@ -1,0 +1,42 @@
+package io.lynse.tests.simulation.bucket;
+
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.policy.GarbageScan;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
+import io.lynse.tests.simulation.PlantedBug;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Hooks for planting bugs in the bucket simulation. Each method is the correct behavior. */
+public class BucketBug extends PlantedBug {
+
+    /** Returns the manifest that a primary stores in place of this manifest. */
+    public StoredManifest published(StoredManifest manifest, BucketReader reader) {
+        return manifest;
+    }
+
+    /** Returns whether a new primary applies its inherited log before its first upload. */
+    public boolean awaitsInheritedLog() {
+        return true;
+    }
+
+    /** Returns whether a primary deletes a block's files as soon as the store confirms its PUT. */
+    public boolean deletesBeforeCommit() {
+        return false;
+    }
+
+    /** Returns the objects that a primary deletes after it has published a manifest. */
+    public List<ObjectInfo> deletedByPrimary(StoredManifest published, ObjectStore store) {
+        return List.of();
+    }
+
+    /** Returns the objects that a leader deletes. */
+    public List<ObjectInfo> garbage(
+            ObjectStore store, String cluster, Instant now, Duration grace) {
+        return GarbageScan.find(store, cluster, now, grace);
+    }
+}

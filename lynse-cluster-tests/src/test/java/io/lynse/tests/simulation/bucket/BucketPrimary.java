@@ -1,0 +1,187 @@
+package io.lynse.tests.simulation.bucket;
+
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.layout.StoredManifest.ManifestSegment;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.policy.UploadPlan;
+import io.lynse.tests.simulation.RandomSource;
+import io.lynse.tests.simulation.World;
+import io.lynse.tests.simulation.bucket.GroupContents.SimBlock;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The checkpoint and block uploads of one primary. The primary does not notice its deposition. */
+final class BucketPrimary {
+    private final BucketSimulation simulation;
+    private final BucketGroup group;
+    private final RandomSource random;
+    private final int member;
+    private final Set<Long> uploadedBlocks = new HashSet<>();
+    private UploadPlan plan;
+    private GroupContents applied;
+    private long publishedId = -1;
+    private boolean hasAppliedInheritedLog;
+    private boolean stopped;
+
+    BucketPrimary(
+            BucketSimulation simulation,
+            BucketGroup group,
+            RandomSource random,
+            Epoch epoch,
+            int member,
+            GroupContents applied) {
+        this.simulation = simulation;
+        this.group = group;
+        this.random = random;
+        this.member = member;
+        this.applied = applied;
+        plan = UploadPlan.start(group.cluster, group.id, epoch);
+    }
+
+    Epoch epoch() {
+        return plan.epoch();
+    }
+
+    void start() {
+        simulation.world.schedule(0, this::uploadCheckpoint);
+        later(this::uploadBlock);
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    void onApplied(GroupContents contents) {
+        applied = contents;
+        hasAppliedInheritedLog = true;
+    }
+
+    private void later(Runnable work) {
+        simulation.world.schedule(random.between(World.SECOND / 2, 2 * World.SECOND), work);
+    }
+
+    private void uploadCheckpoint() {
+        if (stopped) return;
+        if (applied.id() == publishedId
+                || (!hasAppliedInheritedLog && simulation.bug.awaitsInheritedLog())) {
+            later(this::uploadCheckpoint);
+            return;
+        }
+        Map<String, byte[]> contents = applied.files();
+        var files = new ArrayList<SnapshotFile>();
+        contents.forEach(
+                (path, bytes) ->
+                        files.add(
+                                new SnapshotFile(
+                                        path,
+                                        bytes.length,
+                                        bytes.length,
+                                        GroupContents.crc32(bytes))));
+        plan = plan.next(files);
+        uploadNextFile(applied, contents);
+    }
+
+    private void uploadNextFile(GroupContents snapshot, Map<String, byte[]> contents) {
+        List<ManifestFile> missing = plan.missing();
+        if (missing.isEmpty()) {
+            publish(snapshot);
+            return;
+        }
+        ManifestFile file = missing.getFirst();
+        put(
+                file.key(),
+                Objects.requireNonNull(contents.get(file.file().path())),
+                this::uploadCheckpoint,
+                () -> {
+                    plan = plan.uploaded(file);
+                    uploadNextFile(snapshot, contents);
+                });
+    }
+
+    private void publish(GroupContents snapshot) {
+        StoredManifest own =
+                plan.manifest(
+                        new Lsn(snapshot.lsn()),
+                        simulation.bucket.now(),
+                        snapshot.lastSequence(),
+                        snapshot.manifestBlocks());
+        StoredManifest manifest = simulation.bug.published(own, simulation.reader);
+        put(
+                manifest.key(),
+                manifest.encode(),
+                this::uploadCheckpoint,
+                () -> {
+                    publishedId = snapshot.id();
+                    if (!group.isPrimary(this)) simulation.deposedUploads++;
+                    simulation.delete(
+                            simulation.bug.deletedByPrimary(manifest, simulation.store).iterator());
+                    later(this::uploadCheckpoint);
+                });
+    }
+
+    private void uploadBlock() {
+        if (stopped) return;
+        for (SimBlock block : applied.blocks()) {
+            if (block.isSealed() && block.isLocal() && !uploadedBlocks.contains(block.identity())) {
+                uploadNextSegment(block, new ArrayList<>());
+                return;
+            }
+        }
+        later(this::uploadBlock);
+    }
+
+    /** Uploads a block as two segments, and then appends the entry that records them. */
+    private void uploadNextSegment(SimBlock block, List<ManifestSegment> segments) {
+        if (segments.size() == 2) {
+            uploadedBlocks.add(block.identity());
+            if (simulation.bug.deletesBeforeCommit()) group.deleteLocalFiles(member, block);
+            group.append(
+                    this,
+                    last -> last.offload(simulation.nextId(), block.firstSequence(), segments));
+            uploadBlock();
+            return;
+        }
+        // Members flush at different times, so their segments differ.
+        int split = member + 1;
+        List<Long> events =
+                segments.isEmpty()
+                        ? block.events().subList(0, split)
+                        : block.events().subList(split, block.events().size());
+        byte[] bytes = GroupContents.encode(events);
+        long segmentId = events.getLast() * 4 + member * 2L + segments.size();
+        String key =
+                BucketLayout.blockSegment(
+                        group.cluster, group.id, epoch(), block.firstSequence(), segmentId);
+        put(
+                key,
+                bytes,
+                this::uploadBlock,
+                () -> {
+                    segments.add(
+                            new ManifestSegment(key, bytes.length, GroupContents.crc32(bytes)));
+                    uploadNextSegment(block, segments);
+                });
+    }
+
+    private void put(String key, byte[] bytes, Runnable retry, Runnable next) {
+        if (stopped) return;
+        simulation.bucket.put(
+                key,
+                bytes,
+                BucketSimulation.DELAY_MAX,
+                confirmed -> {
+                    if (stopped) return;
+                    if (confirmed) simulation.world.schedule(simulation.pause(), next);
+                    else later(retry);
+                });
+    }
+}

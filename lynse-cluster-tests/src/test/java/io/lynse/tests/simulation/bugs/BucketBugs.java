@@ -1,0 +1,98 @@
+package io.lynse.tests.simulation.bugs;
+
+import io.lynse.objectstore.layout.BucketKey.FileKey;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.policy.SweepPolicy;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
+import io.lynse.tests.simulation.bucket.BucketBug;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+
+/** Bugs in uploads and garbage collection. They need the simulation of the object store. */
+final class BucketBugs {
+
+    private BucketBugs() {}
+
+    /** A primary publishes its manifest on top of the restore point, whatever its own epoch is. */
+    static final class UnfencedPublish extends BucketBug {
+        @Override
+        public StoredManifest published(StoredManifest own, BucketReader reader) {
+            StoredManifest current = reader.restorePoint(own.cluster(), own.group()).orElse(own);
+            if (current.epoch().compareTo(own.epoch()) <= 0) return own;
+            return new StoredManifest(
+                    own.cluster(),
+                    own.group(),
+                    current.epoch(),
+                    current.serial() + 1,
+                    own.lsn(),
+                    own.completeUntil(),
+                    own.lastSequence(),
+                    own.files(),
+                    own.blocks());
+        }
+    }
+
+    /** A new primary uploads before it has applied the entries that its predecessor committed. */
+    static final class UploadBeforeInherited extends BucketBug {
+        @Override
+        public boolean awaitsInheritedLog() {
+            return false;
+        }
+    }
+
+    /** A primary deletes a block's local files before the entry that records it is committed. */
+    static final class DeleteBeforeCommit extends BucketBug {
+        @Override
+        public boolean deletesBeforeCommit() {
+            return true;
+        }
+    }
+
+    /** A deposed primary deletes the files of later epochs, because its manifest lacks them. */
+    static final class DeposedPrimarySweeps extends BucketBug {
+        @Override
+        public List<ObjectInfo> deletedByPrimary(StoredManifest own, ObjectStore store) {
+            return store.list(BucketLayout.groupPrefix(own.cluster(), own.group())).stream()
+                    .filter(
+                            info ->
+                                    BucketLayout.parse(info.key()).orElseThrow()
+                                                    instanceof FileKey file
+                                            && file.epoch().compareTo(own.epoch()) > 0)
+                    .toList();
+        }
+    }
+
+    /** A sweep has no grace period. */
+    static final class SweepWithoutGrace extends BucketBug {
+        @Override
+        public List<ObjectInfo> garbage(
+                ObjectStore store, String cluster, Instant now, Duration grace) {
+            return super.garbage(store, cluster, now, Duration.ZERO);
+        }
+    }
+
+    /** A sweep keeps the objects of its own backups, but not those of a restored cluster. */
+    static final class SweepIgnoresSuccessor extends BucketBug {
+        @Override
+        public List<ObjectInfo> garbage(
+                ObjectStore store, String cluster, Instant now, Duration grace) {
+            var reader = new BucketReader(store);
+            Instant cutoff = now.minus(grace);
+            List<ObjectInfo> listing = store.list(BucketLayout.clusterPrefix(cluster));
+            var roots = new HashMap<String, StoredManifest>();
+            for (var group : SweepPolicy.roots(cluster, listing, cutoff).values()) {
+                group.keys().forEach(key -> roots.put(key, reader.manifest(key)));
+            }
+            var pinned = new ArrayList<StoredManifest>();
+            reader.backups(cluster).forEach(backup -> pinned.addAll(backup.manifests()));
+            return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
+        }
+    }
+}
