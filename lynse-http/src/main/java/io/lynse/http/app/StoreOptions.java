@@ -77,10 +77,10 @@ final class StoreOptions {
     @Option(
             names = "--storage-segment-cache-size",
             paramLabel = "SIZE",
-            defaultValue = "1gb",
+            defaultValue = "10gb",
             description = "disk cache for log blocks in the object store; default ${DEFAULT-VALUE}")
     @Env("LYNSE_STORAGE_SEGMENT_CACHE_SIZE")
-    private String cacheSize = "1gb";
+    private String cacheSize = "10gb";
 
     /**
      * Returns the properties of {@link StoreSettings}.

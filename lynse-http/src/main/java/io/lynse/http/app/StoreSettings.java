@@ -26,7 +26,7 @@ record StoreSettings(
         @DefaultValue("") String directory,
         @DefaultValue("60s") Duration uploadInterval,
         @DefaultValue("24h") Duration gracePeriod,
-        @DefaultValue("1GB") DataSize cacheSize) {
+        @DefaultValue("10GB") DataSize cacheSize) {
 
     /**
      * Returns the location of the store, if one is configured.

@@ -18,7 +18,7 @@ public record ConfiguredStore(
     /** No store, with the default settings. */
     public static final ConfiguredStore NONE =
             new ConfiguredStore(
-                    Optional.empty(), Duration.ofSeconds(60), Duration.ofHours(24), 1L << 30);
+                    Optional.empty(), Duration.ofSeconds(60), Duration.ofHours(24), 10L << 30);
 
     public ConfiguredStore {
         if (!uploadInterval.isPositive()) {
