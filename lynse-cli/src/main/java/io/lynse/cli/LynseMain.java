@@ -40,6 +40,7 @@ import java.util.Map;
             TailCommand.class,
             StatusCommand.class,
             ClusterCommand.class,
+            BackupCommand.class,
             BenchCommand.class,
             HelpCommand.class
         },

@@ -34,10 +34,14 @@ import io.lynse.coordinator.routing.RetryTimeouts;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.ShardClients;
+import io.lynse.coordinator.upload.ClusterBackupSource;
+import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backup.BackupRoutes;
+import io.lynse.http.backup.BackupSource;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
@@ -66,6 +70,7 @@ import java.util.UUID;
 @EnableConfigurationProperties(HealthSettings.class)
 @Import({
     HttpApi.class,
+    BackupRoutes.class,
     CoordinatorPeering.class,
     CoordinatorStreams.class,
     CoordinatorUploads.class
@@ -313,6 +318,15 @@ public class CoordinatorNode {
             LeaseElector lease,
             PromotionStats promotions) {
         return new ClusterMetrics(authority, health, breakers, owners, lease, promotions);
+    }
+
+    @Bean
+    BackupSource backupSource(
+            MetadataAuthority authority,
+            LeaseElector lease,
+            GroupCalls groups,
+            ImageUploader images) {
+        return new ClusterBackupSource(authority, lease, groups, images);
     }
 
     @Bean

@@ -49,6 +49,8 @@ public final class CollectionService {
 
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(2);
 
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+
     /** Bounds the time to notice that a node died during an index build. */
     private static final Duration INDEX_ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
@@ -327,20 +329,31 @@ public final class CollectionService {
 
     /**
      * Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as
-     * well as in the log.
+     * well as in the log. Each primary also stores the cluster image. Copies of the primaries' data
+     * directories are then a complete backup.
      */
-    public void checkpoint(CollectionImage collection, Deadline deadline) {
+    public void checkpoint(Deadline deadline) {
+        ClusterImage image = latestImage(deadline);
         groups.allOrThrow(
-                collection.table().groups(),
+                List.copyOf(image.groups().keySet()),
                 group ->
                         groups.onPrimary(
                                 group,
                                 CHECKPOINT_TIMEOUT,
                                 deadline,
                                 (node, fence, attempt) -> {
-                                    node.checkpoint(fence, collection.id(), attempt);
+                                    node.checkpoint(fence, image, attempt);
                                     return true;
                                 }));
+    }
+
+    /** Falls back to the local image, because a checkpoint must work without a metadata quorum. */
+    private ClusterImage latestImage(Deadline deadline) {
+        try {
+            return authority.confirmedImage(deadline.atMost(CONFIRMATION_TIMEOUT));
+        } catch (LynseException noQuorum) {
+            return authority.image();
+        }
     }
 
     private void applyToGroups(

@@ -85,7 +85,7 @@ final class ClusterMaintenance implements MaintenanceOperations {
                 name,
                 collection -> {
                     if (durability == Durability.CHECKPOINT) {
-                        collections.checkpoint(collection, deadline);
+                        collections.checkpoint(deadline);
                     }
                     return true;
                 });

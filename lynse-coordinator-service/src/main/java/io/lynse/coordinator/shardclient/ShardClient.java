@@ -11,6 +11,8 @@ import io.lynse.coordinator.status.NodeState;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionStats;
@@ -25,6 +27,7 @@ import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.ErrorWire;
+import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
@@ -370,18 +373,29 @@ public final class ShardClient {
         return new GroupCatalog(List.copyOf(reply.getDatabasesList()), collections, parameters);
     }
 
-    public void checkpoint(GroupFence fence, CollectionId collection, Deadline deadline) {
-        var request =
-                CheckpointRequest.newBuilder()
-                        .setFence(fence.toMessage())
-                        .setCollectionId(collection.value())
-                        .build();
+    public void checkpoint(GroupFence fence, ClusterImage image, Deadline deadline) {
+        CheckpointRequest request = checkpointRequest(fence, image);
         CheckpointReply done =
                 call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).checkpoint(request));
         log.atDebug()
                 .addKeyValue("node", address)
                 .addKeyValue("folded_lsn", done.getFoldedLsn())
                 .log("checkpoint completed");
+    }
+
+    private static CheckpointRequest checkpointRequest(GroupFence fence, ClusterImage image) {
+        var request =
+                CheckpointRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setClusterImage(ImageWire.image(image).toByteString())
+                        .build();
+        if (request.getSerializedSize() <= GrpcWeb.MESSAGE_BYTES_MAX) return request;
+        log.atWarn()
+                .addKeyValue("bytes", request.getSerializedSize())
+                .log(
+                        "cluster image is too large to store with a checkpoint; back up to an"
+                                + " object store");
+        return request.toBuilder().clearClusterImage().build();
     }
 
     /**

@@ -73,6 +73,9 @@ public final class ServerMain implements Callable<Integer> {
     }
 
     static int run(List<String> args, Map<String, String> environment) {
+        if (!args.isEmpty() && args.getFirst().equals("backup")) {
+            return OfflineBackupCommand.run(args.subList(1, args.size()), environment);
+        }
         var main = new ServerMain();
         return ServeCommand.run(
                 main, main.serve, args, environment, file -> main.readConfig(file, environment));

@@ -6,10 +6,13 @@ import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backup.BackupRoutes;
+import io.lynse.http.backup.BackupSource;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.HybridClock;
 import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.shard.backup.StandaloneBackupSource;
 import io.lynse.shard.database.CollectionLimits;
 import io.lynse.shard.database.EngineBackend;
 import io.lynse.shard.grpc.Credentials;
@@ -74,7 +77,7 @@ import java.util.TreeMap;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
-@Import({HttpApi.class, ShardNodeStreams.class})
+@Import({HttpApi.class, BackupRoutes.class, ShardNodeStreams.class})
 public class ShardNode {
 
     private static final Logger log = LoggerFactory.getLogger(ShardNode.class);
@@ -227,6 +230,11 @@ public class ShardNode {
             ReplicaStreams streams) {
         return CheckpointUploader.start(
                 resources, engine.storage(), membership, member, streams::pendingBlocks);
+    }
+
+    @Bean
+    BackupSource backupSource(NodeMembership membership, CheckpointUploader uploader) {
+        return new StandaloneBackupSource(membership, uploader);
     }
 
     @Bean

@@ -18,6 +18,7 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.shard.backup.CheckpointImage;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.entry.ReplicatedWriter;
@@ -74,6 +75,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -328,9 +330,14 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 Replies.toleratingCancel(reply),
                 () -> {
                     requireReadable(request.getFence());
-                    Lsn covered = engine.checkpoint();
+                    Instant begun = Instant.now();
+                    Lsn lsn = engine.checkpoint();
+                    if (!request.getClusterImage().isEmpty()) {
+                        new CheckpointImage(begun, request.getClusterImage())
+                                .write(engine.directory());
+                    }
                     if (uploader != null) uploader.requestUpload();
-                    return CheckpointReply.newBuilder().setFoldedLsn(covered.value()).build();
+                    return CheckpointReply.newBuilder().setFoldedLsn(lsn.value()).build();
                 });
     }
 

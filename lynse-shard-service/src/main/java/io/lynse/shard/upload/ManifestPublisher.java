@@ -160,11 +160,11 @@ final class ManifestPublisher {
         return attempt;
     }
 
-    private static SnapshotFile file(CheckpointFile file) {
+    static SnapshotFile file(CheckpointFile file) {
         return new SnapshotFile(file.path(), file.bytes(), file.checksummedBytes(), file.crc32());
     }
 
-    private static ManifestBlock block(StreamInventory.InventoryBlock block) {
+    static ManifestBlock block(StreamInventory.InventoryBlock block) {
         return new ManifestBlock(
                 block.stream(),
                 block.firstSequence(),

@@ -1,0 +1,171 @@
+package io.lynse.tests.backup;
+
+import static io.lynse.tests.backup.BackupClient.named;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.error.LynseException;
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.wire.ImageWire;
+import io.lynse.objectstore.backup.BackupReport;
+import io.lynse.objectstore.backup.BackupVerifier;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.shard.backup.CopyImport;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+import io.lynse.wire.v1.MetadataImage;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Two groups of one node each. */
+class ClusterBackupIT {
+    @TempDir Path directory;
+    private final List<Server> servers = new ArrayList<>();
+
+    private BackupClient start(Map<String, String> store) throws IOException {
+        List<Integer> ports = FreePorts.find(3);
+        var groups = new ArrayList<Map<String, String>>();
+        for (int i = 0; i < 2; i++) {
+            Server node =
+                    Server.node(directory.resolve("sg" + i), "127.0.0.1", ports.get(i), store);
+            servers.add(node);
+            groups.add(Map.of("name", "sg" + i, "primary", node.api().base()));
+        }
+        ClusterConfig cluster =
+                ClusterConfigFile.parse(
+                        directory.resolve("cluster.json"),
+                        Api.JSON.writeValueAsString(
+                                Map.of("bucket_count", 64, "shard_groups", groups)));
+        var settings =
+                new CoordinatorSettings(
+                        cluster,
+                        directory.resolve("state.json"),
+                        ApiKeys.NONE,
+                        "c1",
+                        "http://127.0.0.1:" + ports.get(2),
+                        Duration.ofSeconds(60),
+                        List.of(NodeAddress.parse(servers.getFirst().api().base())),
+                        Server.TIMEOUT);
+        var properties = new HashMap<String, Object>(store);
+        properties.put("server.port", ports.get(2));
+        properties.put("server.address", "127.0.0.1");
+        servers.add(Server.coordinator(settings, properties));
+        var client = new BackupClient(servers.getLast().api());
+        client.createCollection();
+        client.write(0, 100);
+        return client;
+    }
+
+    @AfterEach
+    void stop() {
+        servers.reversed().forEach(Server::close);
+    }
+
+    @Test
+    void aBackupHasTheImageAndEveryGroup() throws IOException {
+        Path store = directory.resolve("store");
+        BackupClient client = start(Map.of("lynse.store.directory", store.toString()));
+
+        String cluster = client.run("create", named("nightly")).path("cluster").asString();
+
+        StoredBackup backup =
+                new BucketReader(new DirectoryObjectStore(store))
+                        .backup(cluster, "nightly")
+                        .orElseThrow();
+        assertThat(backup.manifests())
+                .extracting(each -> each.group().value())
+                .containsExactly("sg0", "sg1");
+        assertThat(backup.manifests().stream().mapToLong(StoredManifest::lastSequence).sum())
+                .isEqualTo(100);
+        assertThat(image(backup).collections()).hasSize(1);
+        client.run("verify", named("nightly"));
+        assertThat(servers.getFirst().api().post("/cluster/backup/create", Map.of()).status())
+                .as("a member refers to its coordinator")
+                .isEqualTo(409);
+    }
+
+    @Test
+    void copiesOfThePrimariesBecomeABackup() throws IOException {
+        BackupClient client = start(Map.of());
+        client.api().call("/checkpoint", BackupClient.COLLECTION);
+        client.api()
+                .callWithRetry(
+                        "/upsert",
+                        RequestBodies.merge(
+                                BackupClient.COLLECTION,
+                                Map.of(
+                                        "ids",
+                                        List.of(9_000_000),
+                                        "vectors",
+                                        List.of(List.of(1, 1)))));
+        client.api()
+                .callWithRetry(
+                        "/required_collection",
+                        Map.of("database_name", "shop", "collection_name", "later"));
+        stop();
+        servers.clear();
+        List<Path> copies = List.of(directory.resolve("copy0"), directory.resolve("copy1"));
+        for (int i = 0; i < 2; i++)
+            FileSystemUtils.copyRecursively(directory.resolve("sg" + i), copies.get(i));
+        Map<Path, FileTime> before = modificationTimes(copies.getFirst());
+        var store = new DirectoryObjectStore(directory.resolve("store"));
+        var command = new CopyImport(store, directory.resolve("scratch"));
+
+        assertThatThrownBy(() -> command.run("copies", copies.subList(0, 1), _ -> {}))
+                .isInstanceOf(LynseException.class)
+                .hasMessageContaining("sg1");
+        assertThat(store.list("")).isEmpty();
+        BackupReport report = command.run("copies", copies, _ -> {});
+
+        assertThat(report.lines()).anyMatch(line -> line.contains("later"));
+        assertThat(new BackupVerifier(store).verify("copies", _ -> {}).error()).isNull();
+        StoredBackup backup =
+                new BucketReader(store)
+                        .backup(String.valueOf(report.result().get("cluster")), "copies")
+                        .orElseThrow();
+        assertThat(image(backup).collections().values())
+                .singleElement()
+                .satisfies(collection -> assertThat(collection.nextId()).isGreaterThan(9_000_000));
+        assertThat(modificationTimes(copies.getFirst())).isEqualTo(before);
+        assertThat(directory.resolve("scratch")).isEmptyDirectory();
+    }
+
+    private static ClusterImage image(StoredBackup backup) throws IOException {
+        return ImageWire.image(
+                MetadataImage.parseFrom(Objects.requireNonNull(backup.image()).content()));
+    }
+
+    private static Map<Path, FileTime> modificationTimes(Path root) throws IOException {
+        var times = new HashMap<Path, FileTime>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.toList()) times.put(file, Files.getLastModifiedTime(file));
+        }
+        return times;
+    }
+}

@@ -1,0 +1,140 @@
+package io.lynse.tests.backup;
+
+import static io.lynse.tests.backup.BackupClient.named;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class StandaloneBackupIT {
+    @TempDir Path directory;
+
+    private Path store() {
+        return directory.resolve("store");
+    }
+
+    private Server start(String sweepInterval) {
+        return Server.node(
+                directory.resolve("node"),
+                "127.0.0.1",
+                FreePorts.find(1).getFirst(),
+                Map.of(
+                        "lynse.store.directory",
+                        store().toString(),
+                        "lynse.store.grace-period",
+                        "0s",
+                        "lynse.sweep-interval",
+                        sweepInterval));
+    }
+
+    @Test
+    void withoutAStoreTheErrorNamesTheFlag() throws IOException {
+        try (Server node = Server.node(directory)) {
+            ApiResponse response = node.api().post("/cluster/backup/create", Map.of());
+
+            assertThat(response.status()).isEqualTo(409);
+            assertThat(response.error()).contains("--storage-object-store-dir");
+        }
+    }
+
+    @Test
+    void verifyNamesEachBadObjectAndANameIsNeverReused() throws IOException {
+        try (Server node = start("1h")) {
+            var client = new BackupClient(node.api());
+            client.createCollection();
+            client.write(0, 100);
+            String cluster = client.run("create", named("first")).path("cluster").asString();
+            Path object = store().resolve(BucketLayout.backup(cluster, "first"));
+            byte[] stored = Files.readAllBytes(object);
+            client.write(100, 200);
+
+            assertThat(client.error("create", named("first"))).contains("already exists");
+            assertThat(object).hasBinaryContent(stored);
+            assertThat(node.api().post("/cluster/backup/create", named("../x")).status())
+                    .isEqualTo(400);
+            assertThat(client.error("verify", named("absent"))).contains("not found");
+            assertThat(client.run("verify", named("first")).path("bad_keys")).isEmpty();
+
+            List<String> keys =
+                    StoredBackup.decode(stored, "first").manifests().getFirst().objects().stream()
+                            .map(StoredManifest.ReferencedObject::key)
+                            .toList();
+            byte[] flipped = Files.readAllBytes(store().resolve(keys.getFirst()));
+            flipped[0] ^= 1;
+            Files.write(store().resolve(keys.getFirst()), flipped);
+            Files.delete(store().resolve(keys.getLast()));
+            JsonNode failed = client.finish("verify", named("first"));
+
+            assertThat(failed.path("state").asString()).isEqualTo("failed");
+            assertThat(failed.at("/result/bad_keys").valueStream().map(JsonNode::asString))
+                    .containsExactly(keys.getFirst(), keys.getLast());
+        }
+    }
+
+    @Test
+    void aSweepKeepsBackupsAndStopsAtAnUnreadableOne() throws IOException {
+        try (Server node = start("1h")) {
+            var client = new BackupClient(node.api());
+            client.createCollection();
+            String cluster = "";
+            long next = 0;
+            for (String name : List.of("kept", "corrupt", "newest")) {
+                client.write(next, next += 100);
+                cluster = client.run("create", named(name)).path("cluster").asString();
+            }
+            Files.writeString(store().resolve(BucketLayout.backup(cluster, "corrupt")), "garbage");
+
+            assertThat(client.error("sweep", Map.of())).contains("backups/corrupt");
+            assertThat(node.metric("lynse_sweep_failures_total")).isEqualTo(1);
+            assertThat(node.metric("lynse_sweep_deleted_objects_total")).isZero();
+            assertThat(client.names()).containsExactly("kept", "newest", "corrupt");
+
+            client.run("delete", named("corrupt"));
+            List<Path> garbage =
+                    client.run("sweep", Map.of("dry_run", true))
+                            .path("garbage")
+                            .valueStream()
+                            .map(each -> store().resolve(each.path("key").asString()))
+                            .toList();
+            assertThat(garbage).isNotEmpty().allMatch(Files::exists);
+            client.run("sweep", Map.of());
+
+            assertThat(garbage).noneMatch(Files::exists);
+            client.run("verify", named("kept"));
+            client.run("verify", named("newest"));
+        }
+    }
+
+    @Test
+    void theLoopSweepsWithoutACommand() throws IOException {
+        try (Server node = start("50ms")) {
+            var client = new BackupClient(node.api());
+            client.createCollection();
+            client.write(0, 100);
+            client.run("create", named("first"));
+            client.write(100, 200);
+            client.run("create", named("second"));
+
+            await().atMost(Server.TIMEOUT)
+                    .until(() -> node.metric("lynse_sweep_deleted_objects_total") > 0);
+            client.run("verify", named("first"));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.lynse.http.backup;
+
+import io.lynse.http.backup.BackupJobs.BackupJob;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Envelope;
+import io.lynse.objectstore.backup.BackupCatalog;
+import io.lynse.objectstore.backup.BackupReport;
+import io.lynse.objectstore.layout.BucketLayout;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * {@code POST /cluster/backup/<command>}. Each command starts a job and responds with its state.
+ */
+@Controller
+final class BackupController {
+    private static final String NAME = "name";
+    private static final Duration RESPONSE_WAIT = Duration.ofSeconds(1);
+    private static final DateTimeFormatter DEFAULT_NAME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final BackupService backups;
+    private final BackupJobs jobs;
+
+    BackupController(BackupService backups, BackupJobs jobs) {
+        this.backups = backups;
+        this.jobs = jobs;
+    }
+
+    @PostMapping("/cluster/backup/create")
+    Envelope create(JsonObject body) {
+        body.allowOnly(NAME);
+        String given = body.textOrNull(NAME);
+        String name =
+                given == null
+                        ? DEFAULT_NAME.format(Instant.now())
+                        : BucketLayout.requireBackupName(given);
+        return start(
+                "backup_create", Map.of(NAME, name), progress -> backups.create(name, progress));
+    }
+
+    @PostMapping("/cluster/backup/list")
+    Envelope list(JsonObject body) {
+        body.allowOnly();
+        return start("backup_list", Map.of(), _ -> backups.list());
+    }
+
+    @PostMapping("/cluster/backup/verify")
+    Envelope verify(JsonObject body) {
+        String name = reference(body);
+        return start(
+                "backup_verify", Map.of(NAME, name), progress -> backups.verify(name, progress));
+    }
+
+    @PostMapping("/cluster/backup/delete")
+    Envelope delete(JsonObject body) {
+        String name = reference(body);
+        return start(
+                "backup_delete", Map.of(NAME, name), progress -> backups.delete(name, progress));
+    }
+
+    @PostMapping("/cluster/backup/sweep")
+    Envelope sweep(JsonObject body) {
+        body.allowOnly("dry_run");
+        boolean dryRun = body.flag("dry_run", false);
+        return start(
+                "backup_sweep",
+                Map.of("dry_run", dryRun),
+                progress -> backups.sweep(dryRun, progress));
+    }
+
+    @PostMapping("/cluster/backup/progress")
+    Envelope progress(JsonObject body) {
+        body.allowOnly("job");
+        return state(jobs.require(body.text("job")));
+    }
+
+    private static String reference(JsonObject body) {
+        body.allowOnly(NAME);
+        String reference = body.text(NAME);
+        var _ = BackupCatalog.nameOf(reference);
+        return reference;
+    }
+
+    private Envelope start(String action, Map<String, Object> fields, BackupJobs.JobAction work) {
+        backups.requireAvailable();
+        return state(jobs.start(action, fields, work));
+    }
+
+    private static Envelope state(BackupJob job) {
+        Envelope response = Envelope.of().with("job", job.id);
+        BackupReport report = job.await(RESPONSE_WAIT).orElse(null);
+        if (report == null)
+            return response.with("state", "running").with("progress", job.progress());
+        response.with("report", report.lines()).with("result", report.result());
+        return report.error() == null
+                ? response.with("state", "done")
+                : response.with("state", "failed").with("error", report.error());
+    }
+}

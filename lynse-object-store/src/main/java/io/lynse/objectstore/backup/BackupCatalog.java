@@ -1,0 +1,179 @@
+package io.lynse.objectstore.backup;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finds, lists, stores and deletes the backups of all clusters in a store. An operator refers to a
+ * backup as {@code NAME} or {@code CLUSTER/NAME}.
+ */
+public final class BackupCatalog {
+    private final ObjectStore store;
+    private final BucketReader reader;
+
+    public BackupCatalog(ObjectStore store) {
+        this.store = store;
+        this.reader = new BucketReader(store);
+    }
+
+    /**
+     * Returns the name part of a reference.
+     *
+     * @throws LynseException InvalidArgument if it is not a valid name
+     */
+    public static String nameOf(String reference) {
+        return BucketLayout.requireBackupName(reference.substring(reference.lastIndexOf('/') + 1));
+    }
+
+    /** Lists the backups, oldest first. An unreadable backup is listed with its error. */
+    public BackupReport list() {
+        var backups = new ArrayList<StoredBackup>();
+        var unreadable = new ArrayList<Map<String, Object>>();
+        for (String cluster : reader.clusterIds()) {
+            for (String name : reader.backupNames(cluster)) {
+                try {
+                    reader.backup(cluster, name).ifPresent(backups::add);
+                } catch (ObjectStoreException failed) {
+                    if (failed.failure() != ObjectStoreException.StoreFailure.CORRUPT) throw failed;
+                    unreadable.add(
+                            Map.of(
+                                    "name",
+                                    name,
+                                    "cluster",
+                                    cluster,
+                                    "error",
+                                    String.valueOf(failed.getMessage())));
+                }
+            }
+        }
+        backups.sort(Comparator.comparing(StoredBackup::created));
+        var lines = new ArrayList<>(table(backups));
+        unreadable.forEach(
+                each -> lines.add(each.get("name") + " is unreadable: " + each.get("error")));
+        if (lines.isEmpty()) lines.add("no backups in " + store.locate(""));
+        var all = new ArrayList<>(backups.stream().map(BackupCatalog::describe).toList());
+        all.addAll(unreadable);
+        return new BackupReport(lines, Map.of("backups", all), null);
+    }
+
+    private static List<String> table(List<StoredBackup> backups) {
+        if (backups.isEmpty()) return List.of();
+        int width = backups.stream().mapToInt(each -> each.name().length()).reduce(4, Math::max);
+        String row = "%-" + width + "s  %-20s  %6s  %9s  %s";
+        var lines = new ArrayList<String>();
+        lines.add(row.formatted("NAME", "COMPLETE UP TO", "GROUPS", "SIZE", "CLUSTER"));
+        for (StoredBackup each : backups) {
+            lines.add(
+                    row.formatted(
+                            each.name(),
+                            completeUntil(each).truncatedTo(ChronoUnit.SECONDS),
+                            each.manifests().size(),
+                            BackupReport.size(each.bytes()),
+                            each.cluster()));
+        }
+        return lines;
+    }
+
+    private static Map<String, Object> describe(StoredBackup backup) {
+        return new TreeMap<>(
+                Map.of(
+                        "name", backup.name(),
+                        "cluster", backup.cluster(),
+                        "created", backup.created(),
+                        "complete_until", completeUntil(backup),
+                        "groups", backup.manifests().size(),
+                        "bytes", backup.bytes()));
+    }
+
+    private static Instant completeUntil(StoredBackup backup) {
+        return backup.completeUntil().orElse(backup.created());
+    }
+
+    /**
+     * Checks that no cluster in the store has a backup of this name, so that a name is enough for a
+     * restore.
+     *
+     * @throws LynseException Conflict otherwise
+     */
+    public void requireUnused(String name) {
+        List<String> owners = owners(BucketLayout.requireBackupName(name));
+        if (owners.isEmpty()) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "the backup %s/%s already exists and is never overwritten; choose another name"
+                                .formatted(owners.getFirst(), name)));
+    }
+
+    /** Publishes a backup with a single PUT. Its referenced objects must already be stored. */
+    public BackupReport publish(StoredBackup backup) {
+        requireUnused(backup.name());
+        store.put(backup.key(), backup.encode());
+        return BackupReport.of(
+                "backup %s created: %s, complete up to %s"
+                        .formatted(
+                                backup.name(),
+                                BackupReport.size(backup.bytes()),
+                                completeUntil(backup)),
+                describe(backup));
+    }
+
+    /** Deletes a backup, even a corrupt one. Another cluster's backup needs the qualified form. */
+    public BackupReport delete(String ownCluster, String reference) {
+        String cluster = clusterOf(reference);
+        String name = nameOf(reference);
+        if (!cluster.equals(ownCluster) && reference.equals(name)) {
+            throw new LynseException(
+                    new LynseError.Conflict(
+                            "the backup %s belongs to another cluster; to delete it, name it as %s/%s"
+                                    .formatted(name, cluster, name)));
+        }
+        store.delete(BucketLayout.backup(cluster, name));
+        return BackupReport.of("backup " + name + " deleted", Map.of("name", name));
+    }
+
+    /**
+     * Returns the cluster that has the backup.
+     *
+     * @throws LynseException NotFound if there is none; Conflict if there are several
+     */
+    String clusterOf(String reference) {
+        String name = nameOf(reference);
+        List<String> owners =
+                owners(name).stream()
+                        .filter(
+                                cluster ->
+                                        reference.equals(name)
+                                                || reference.equals(cluster + "/" + name))
+                        .toList();
+        if (owners.size() == 1) return owners.getFirst();
+        if (owners.isEmpty()) throw notFound(reference);
+        throw new LynseException(
+                new LynseError.Conflict(
+                        "the clusters %s each have a backup %s; name it as CLUSTER/%s"
+                                .formatted(owners, name, name)));
+    }
+
+    LynseException notFound(String reference) {
+        return new LynseException(
+                new LynseError.NotFound("backup", reference + " in " + store.locate("")));
+    }
+
+    private List<String> owners(String name) {
+        return reader.clusterIds().stream()
+                .filter(cluster -> reader.backupNames(cluster).contains(name))
+                .toList();
+    }
+}

@@ -1,0 +1,38 @@
+package io.lynse.objectstore.backup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The outcome of a backup command.
+ *
+ * @param lines the text for an operator
+ * @param result the same information as JSON values
+ * @param error why the command counts as failed, or null if it succeeded
+ */
+public record BackupReport(List<String> lines, Map<String, Object> result, @Nullable String error) {
+
+    public BackupReport {
+        lines = List.copyOf(lines);
+        result = new TreeMap<>(result);
+    }
+
+    public static BackupReport of(String line, Map<String, Object> result) {
+        return new BackupReport(List.of(line), result, null);
+    }
+
+    public static BackupReport failed(String error) {
+        return new BackupReport(List.of(), Map.of(), error);
+    }
+
+    /** Formats a size for an operator. */
+    public static String size(long bytes) {
+        if (bytes < 1_000_000) return String.format(Locale.ROOT, "%.1f kB", bytes / 1e3);
+        if (bytes < 1_000_000_000) return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+        return String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
+    }
+}

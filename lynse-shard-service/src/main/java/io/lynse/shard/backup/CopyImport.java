@@ -1,0 +1,211 @@
+package io.lynse.shard.backup;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineSettings;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.CollectionStats;
+import io.lynse.objectstore.backup.BackupCatalog;
+import io.lynse.objectstore.backup.BackupReport;
+import io.lynse.objectstore.layout.DeploymentKind;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.shard.stream.StreamServices;
+import io.lynse.shard.upload.SingleUpload;
+import io.lynse.shard.upload.UploadTarget;
+import io.lynse.storage.directory.StorageOpenException;
+import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.wire.v1.MetadataCollection;
+import io.lynse.wire.v1.MetadataImage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns copies of a cluster's data directories into a backup. Recovery modifies a directory, so
+ * each copy is duplicated in a scratch directory first. The backup is stored under a new cluster
+ * id, because the source cluster may still write to its own prefix.
+ */
+public final class CopyImport {
+
+    /** The parts of a data directory that are not the member's rows and events. */
+    private static final Set<String> SKIPPED = Set.of("metadata", "warm-up", "lost+found");
+
+    private final ObjectStore store;
+    private final Path scratch;
+
+    public CopyImport(ObjectStore store, Path scratch) {
+        this.store = store;
+        this.scratch = scratch;
+    }
+
+    /**
+     * Creates the backup.
+     *
+     * @throws LynseException if the name is in use, a group has no copy, or a copy is unusable
+     */
+    public BackupReport run(String name, List<Path> directories, Consumer<String> progress) {
+        var catalog = new BackupCatalog(store);
+        catalog.requireUnused(name);
+        CopySelection selection = CopySelection.of(find(directories));
+        String cluster = UUID.randomUUID().toString();
+        var manifests = new ArrayList<StoredManifest>();
+        var collections = new ArrayList<CollectionStats>();
+        for (MemberCopy copy : selection.copies()) {
+            progress.accept(
+                    "importing shard group %s from %s (checkpoint of %s)"
+                            .formatted(copy.group(), copy.directory(), copy.taken()));
+            try {
+                manifests.add(upload(copy, cluster, collections));
+            } catch (IOException
+                    | UncheckedIOException
+                    | StorageOpenException
+                    | LynseException failed) {
+                throw unusable(
+                        "cannot import " + copy.directory() + ": " + failed.getMessage(), failed);
+            }
+        }
+        StoredImage image = image(selection.image(), cluster, collections);
+        BackupReport created =
+                catalog.publish(new StoredBackup(cluster, name, Instant.now(), image, manifests));
+        var lines = new ArrayList<>(leftOut(selection.image(), collections));
+        lines.addAll(created.lines());
+        return new BackupReport(lines, created.result(), null);
+    }
+
+    private static List<MemberCopy> find(List<Path> directories) {
+        var found = new ArrayList<MemberCopy>();
+        try {
+            for (Path directory : directories) found.addAll(MemberCopy.findIn(directory));
+        } catch (IOException | UncheckedIOException failed) {
+            throw unusable(String.valueOf(failed.getMessage()), failed);
+        }
+        return found;
+    }
+
+    /** Uploads one group, and adds its collections to the list. */
+    private StoredManifest upload(
+            MemberCopy copy, String cluster, List<CollectionStats> collections) throws IOException {
+        Path work = Files.createTempDirectory(Files.createDirectories(scratch), "lynse-import-");
+        try {
+            duplicate(copy.directory(), work);
+            EngineSettings settings = EngineSettings.of(work).withWarmUp(false);
+            try (var streams = new StreamServices(StreamServices.Options.DEFAULT);
+                    Engine engine = Engine.open(settings, streams.format());
+                    SnapshotLease lease = engine.storage().leaseSnapshot(engine.nodeId())) {
+                engine.catalog()
+                        .collections()
+                        .forEach(each -> collections.add(engine.stats(each.id(), false)));
+                var target =
+                        new UploadTarget(
+                                cluster, copy.group(), copy.image().group(copy.group()).epoch());
+                StoredManifest manifest = SingleUpload.run(store, target, lease, copy.taken());
+                requireBlocks(manifest);
+                return manifest;
+            }
+        } finally {
+            try (Stream<Path> files = Files.walk(work)) {
+                for (Path file : files.toList().reversed()) Files.delete(file);
+            }
+        }
+    }
+
+    private static void duplicate(Path from, Path to) throws IOException {
+        try (Stream<Path> entries = Files.list(from)) {
+            for (Path entry : entries.toList()) {
+                if (SKIPPED.contains(String.valueOf(entry.getFileName()))) continue;
+                try (Stream<Path> files = Files.walk(entry, FileVisitOption.FOLLOW_LINKS)) {
+                    for (Path file : files.toList())
+                        duplicateEntry(file, to.resolve(from.relativize(file)));
+                }
+            }
+        }
+    }
+
+    /** Does not copy permissions, because a backup is often read-only. */
+    private static void duplicateEntry(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            Files.createDirectory(to);
+            return;
+        }
+        try (InputStream in = Files.newInputStream(from)) {
+            Files.copy(in, to);
+        }
+    }
+
+    private void requireBlocks(StoredManifest manifest) throws IOException {
+        for (StoredManifest.ManifestBlock block : manifest.blocks()) {
+            for (StoredManifest.ManifestSegment segment : block.segments()) {
+                if (!store.list(segment.key()).isEmpty()) continue;
+                throw new IOException(
+                        "it needs the log block "
+                                + store.locate(segment.key())
+                                + ", which does not exist; use the object store of the source"
+                                + " cluster");
+            }
+        }
+    }
+
+    /**
+     * A copy also has the rows that were written after its checkpoint. Their ids must not be
+     * generated again, and they may have fixed a collection's dimension.
+     */
+    private static StoredImage image(
+            ClusterImage source, String cluster, List<CollectionStats> collections) {
+        MetadataImage.Builder image = ImageWire.image(source).toBuilder().setClusterId(cluster);
+        Map<Long, List<CollectionStats>> byId =
+                collections.stream()
+                        .collect(Collectors.groupingBy(each -> each.info().id().value()));
+        for (MetadataCollection.Builder collection : image.getCollectionsBuilderList()) {
+            for (CollectionStats stored : byId.getOrDefault(collection.getId(), List.of())) {
+                long afterLargest = Math.min(stored.largestIntId(), Long.MAX_VALUE - 1) + 1;
+                collection.setNextId(Math.max(collection.getNextId(), afterLargest));
+                if (collection.getDimension() == 0)
+                    collection.setDimension(stored.info().dimension());
+            }
+        }
+        return new StoredImage(
+                cluster,
+                source.metaEpoch(),
+                Instant.now(),
+                source.topology() == null
+                        ? DeploymentKind.CLUSTER_JSON
+                        : DeploymentKind.EQUAL_NODES,
+                List.copyOf(source.groups().keySet()),
+                image.build().toByteString());
+    }
+
+    private static List<String> leftOut(ClusterImage image, List<CollectionStats> collections) {
+        return collections.stream()
+                .filter(each -> each.info().id().value() >= image.nextCollectionId())
+                .map(
+                        each ->
+                                "warning: the collection "
+                                        + each.info().name()
+                                        + " was created after the last /checkpoint, and is not part"
+                                        + " of the backup")
+                .distinct()
+                .toList();
+    }
+
+    private static LynseException unusable(String reason, Exception cause) {
+        return new LynseException(LynseError.invalid("from-copy", reason), cause);
+    }
+}
