@@ -178,6 +178,7 @@ public final class BucketLayout {
     }
 
     private static String encodeName(String name) {
+        if (isPlain(name)) return name;
         var encoded = new StringBuilder();
         for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
             if (isUnreserved(each) || (each == '.' && !encoded.isEmpty())) {
@@ -197,7 +198,15 @@ public final class BucketLayout {
         return encoded.toString();
     }
 
-    private static boolean isUnreserved(byte c) {
+    /** Returns whether a name is its own encoding. A sweep parses millions of such names. */
+    private static boolean isPlain(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (!isUnreserved(name.charAt(i))) return false;
+        }
+        return !name.isEmpty() && name.length() <= ENCODED_NAME_LENGTH_MAX;
+    }
+
+    private static boolean isUnreserved(int c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
@@ -209,6 +218,7 @@ public final class BucketLayout {
      * @throws IllegalArgumentException if the level is not the canonical encoding of a name
      */
     static String decodeName(String level) {
+        if (isPlain(level)) return level;
         String name = URLDecoder.decode(level, StandardCharsets.UTF_8);
         if (!encodeName(name).equals(level)) throw new IllegalArgumentException(level);
         return name;

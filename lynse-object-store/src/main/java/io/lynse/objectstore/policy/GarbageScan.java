@@ -42,12 +42,14 @@ public final class GarbageScan {
             if (other.equals(cluster)) continue;
             reader.restorePlan(other)
                     .ifPresent(plan -> pinned.addAll(dependencies(store, plan, cutoff)));
+            // A backup that was imported from copied directories has a cluster without a plan.
+            reader.backups(other).forEach(backup -> pinned.addAll(backup.manifests()));
         }
         return SweepPolicy.garbage(cluster, listing, cutoff, roots, pinned);
     }
 
     /**
-     * Returns manifests that cover all objects of other clusters that a restored cluster needs. A
+     * Returns manifests that cover all objects of other clusters that a restored cluster reads. A
      * group only ever drops such references, so the oldest manifest of each epoch covers the rest.
      */
     private static List<StoredManifest> dependencies(
@@ -64,7 +66,6 @@ public final class GarbageScan {
             GroupRoots own = roots.get(source.group());
             if (own == null || !own.hasHorizon()) manifests.add(source);
         }
-        reader.backups(plan.cluster()).forEach(backup -> manifests.addAll(backup.manifests()));
         return manifests;
     }
 

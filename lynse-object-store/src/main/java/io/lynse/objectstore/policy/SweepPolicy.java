@@ -116,6 +116,7 @@ public final class SweepPolicy {
         var garbage = new ArrayList<ObjectInfo>();
         var unreferenced = new ArrayList<ObjectInfo>();
         for (ObjectInfo info : listing) {
+            if (referenced.contains(info.key())) continue;
             BucketKey key = BucketLayout.parse(info.key()).orElse(null);
             if (key == null || !key.cluster().equals(cluster)) continue;
             boolean obsolete =
@@ -125,7 +126,7 @@ public final class SweepPolicy {
                         case GroupKey each ->
                                 isObsolete(each, proofs.getOrDefault(each.group(), List.of()));
                     };
-            if (!obsolete || referenced.contains(info.key())) continue;
+            if (!obsolete) continue;
             // A manifest that arrived late is deleted at any age, because its files are garbage.
             if (key instanceof ManifestKey) garbage.add(info);
             else if (info.modified().isBefore(cutoff)) unreferenced.add(info);
@@ -150,11 +151,12 @@ public final class SweepPolicy {
     }
 
     private static long imageHorizon(String cluster, List<ObjectInfo> listing, Instant cutoff) {
+        String images = BucketLayout.imagesPrefix(cluster);
         long horizon = 0;
         for (ObjectInfo info : listing) {
-            if (info.modified().isBefore(cutoff)
-                    && BucketLayout.parse(info.key()).orElse(null) instanceof ImageKey image
-                    && image.cluster().equals(cluster)) {
+            if (info.key().startsWith(images)
+                    && info.modified().isBefore(cutoff)
+                    && BucketLayout.parse(info.key()).orElse(null) instanceof ImageKey image) {
                 horizon = Math.max(horizon, image.metaEpoch());
             }
         }

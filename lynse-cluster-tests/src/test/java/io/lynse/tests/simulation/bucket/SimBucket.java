@@ -1,5 +1,7 @@
 package io.lynse.tests.simulation.bucket;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -10,11 +12,9 @@ import io.lynse.tests.simulation.World;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 final class SimBucket {
     private static final int PAGE_KEYS = 16;
 
-    private record SimObject(ObjectInfo info, byte[] content) {}
+    private record SimObject(ObjectInfo info, ByteString content) {}
 
     /** Receives every change at the moment when it takes effect. */
     interface BucketListener {
@@ -73,8 +73,9 @@ final class SimBucket {
                 () -> {
                     world.trace(key.hashCode(), () -> "PUT " + key);
                     var info = new ObjectInfo(key, content.length, now());
-                    SimObject old = objects.put(key, new SimObject(info, content));
-                    if (old != null && !Arrays.equals(old.content(), content)) {
+                    var stored = new SimObject(info, ByteString.copyFrom(content));
+                    SimObject old = objects.put(key, stored);
+                    if (old != null && !old.content().equals(stored.content())) {
                         throw new Violation("no object is overwritten", key);
                     }
                     Objects.requireNonNull(listener).onPut(key);
@@ -122,8 +123,7 @@ final class SimBucket {
                 if (object == null) {
                     throw new ObjectStoreException(StoreFailure.MISSING, key + " is missing", null);
                 }
-                byte[] content = object.content();
-                return new ByteArrayInputStream(content, (int) offset, content.length);
+                return object.content().substring((int) offset).newInput();
             }
 
             @Override

@@ -128,7 +128,7 @@ class PlantedBugsTest {
                     arguments("uploadBeforeInherited", 1, "the restore point never goes back"),
                     arguments(
                             "deleteBeforeCommit",
-                            3,
+                            1,
                             "every event is in exactly one readable block"),
                     arguments(
                             "deposedPrimarySweeps",
