@@ -37,6 +37,7 @@ final class ClusterCommand implements Runnable {
     private static final Duration ADOPTION_CALL_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration RESTORE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -221,6 +222,27 @@ final class ClusterCommand implements Runnable {
         return post(
                 "force-promote",
                 Map.of("group", group, "to", to, "accept_data_loss", acceptDataLoss));
+    }
+
+    @Command(
+            name = "restore-group",
+            description =
+                    "Restores a shard group that has lost every replica from the object store, and"
+                            + " waits until it has a primary.")
+    int restoreGroup(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name") String group,
+            @Option(
+                            names = "--accept-data-loss",
+                            description =
+                                    "also restore if a member is unreachable or corrupt, and"
+                                            + " discard its data")
+                    boolean acceptDataLoss)
+            throws InterruptedException {
+        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+            new RestoreMonitor(client, group, RESTORE_POLL_INTERVAL, spec.commandLine().getOut())
+                    .run(acceptDataLoss);
+            return 0;
+        }
     }
 
     @Command(

@@ -52,7 +52,7 @@ public record ClusterImage(
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
      */
-    private static final long RECOVERY_GAP = 1_000_000;
+    static final long RECOVERY_GAP = 1_000_000;
 
     public ClusterImage {
         if (groups.isEmpty()) {

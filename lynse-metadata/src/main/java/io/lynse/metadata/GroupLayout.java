@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Spreads the groups of a new cluster over its hosts, and a new collection over the groups. */
 final class GroupLayout {
@@ -33,6 +34,18 @@ final class GroupLayout {
                             + ": "
                             + groupCount);
         }
+        return initialGroups(
+                topology,
+                IntStream.range(0, groupCount)
+                        .mapToObj(
+                                number ->
+                                        new ShardGroupId(
+                                                String.format(Locale.ROOT, "g%02d", number)))
+                        .toList());
+    }
+
+    /** Like {@link #initialGroups(Topology, int)}, for groups with the given names. */
+    static List<ShardGroupImage> initialGroups(Topology topology, List<ShardGroupId> ids) {
         List<HostImage> ring = alternateZones(topology.hostsWith(HostRole.INGEST));
         if (ring.isEmpty()) {
             throw new IllegalArgumentException(
@@ -44,8 +57,8 @@ final class GroupLayout {
         int stride = BigInteger.valueOf(size).gcd(BigInteger.valueOf(ring.size())).intValue();
         int groupsPerCycle = ring.size() / stride;
         var groups = new ArrayList<ShardGroupImage>();
-        for (int number = 0; number < groupCount; number++) {
-            var id = new ShardGroupId(String.format(Locale.ROOT, "g%02d", number));
+        for (int number = 0; number < ids.size(); number++) {
+            ShardGroupId id = ids.get(number);
             var members = new ArrayList<MemberImage>();
             for (int slot = number * size; slot < (number + 1) * size; slot++) {
                 members.add(ring.get(slot % ring.size()).newMember(id, FIRST_SERIAL + slot));

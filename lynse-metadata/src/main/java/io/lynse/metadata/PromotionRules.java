@@ -3,10 +3,12 @@ package io.lynse.metadata;
 import io.lynse.error.LynseError;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Validates promotions and determines the new state of the other members. */
 final class PromotionRules {
@@ -49,6 +51,9 @@ final class PromotionRules {
         if (!group.epoch().equals(expected)) {
             return Decision.rejected(new LynseError.StaleEpoch(expected, group.epoch()));
         }
+        if (kind == Kind.FORCED && replacesPrimary(image, group, candidate)) {
+            group = group.bound(candidate.uri(), Objects.requireNonNull(candidate.nodeId()));
+        }
         List<MemberImage> eligible = kind == Kind.FORCED ? group.members() : group.activeMembers();
         if (!candidate.bound() || !eligible.contains(candidate)) {
             return Decision.rejected(
@@ -68,6 +73,19 @@ final class PromotionRules {
                         nextEpoch(group, seen),
                         others(group, candidate, kind),
                         floorLsn));
+    }
+
+    /**
+     * Returns whether the candidate is a new node at the primary's address. Only a forced promotion
+     * binds such a node, which a restore has filled from the object store.
+     */
+    private static boolean replacesPrimary(
+            ClusterImage image, ShardGroupImage group, MemberImage candidate) {
+        NodeId node = candidate.nodeId();
+        return node != null
+                && group.primary().bound()
+                && group.primary().uri().equals(candidate.uri())
+                && image.groups().values().stream().noneMatch(other -> other.has(node));
     }
 
     /**

@@ -30,6 +30,12 @@ public record ShardGroupImage(
         replicas = List.copyOf(replicas);
     }
 
+    /**
+     * The node id of the primary in a restored cluster, until the group's data is installed. No
+     * node has this id, so no member leads the group, and the empty replicas stay stale.
+     */
+    public static final NodeId AWAITING_RESTORE = new NodeId("awaiting-restore");
+
     /** Creates a group without a floor. */
     public ShardGroupImage(
             ShardGroupId id,
@@ -130,5 +136,10 @@ public record ShardGroupImage(
     /** Returns whether the node is a member, at any address. */
     public boolean has(NodeId node) {
         return members().stream().anyMatch(member -> member.is(node));
+    }
+
+    /** Returns whether this group belongs to a restored cluster and has not received its data. */
+    public boolean awaitsRestore() {
+        return primary.is(AWAITING_RESTORE);
     }
 }

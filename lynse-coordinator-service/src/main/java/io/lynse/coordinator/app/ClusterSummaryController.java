@@ -2,6 +2,7 @@ package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamDistribution;
 import io.lynse.metadata.ClusterImage;
@@ -20,6 +21,7 @@ import java.util.Map;
 final class ClusterSummaryController {
     private final MetadataAuthority authority;
     private final ClusterHealth health;
+    private final RestoreService restores;
     private final StreamCensus streams;
     private final @Nullable HostStatusJson hosts;
 
@@ -31,10 +33,12 @@ final class ClusterSummaryController {
     ClusterSummaryController(
             MetadataAuthority authority,
             ClusterHealth health,
+            RestoreService restores,
             StreamCensus streams,
             @Nullable HostStatusJson hosts) {
         this.authority = authority;
         this.health = health;
+        this.restores = restores;
         this.streams = streams;
         this.hosts = hosts;
     }
@@ -48,6 +52,7 @@ final class ClusterSummaryController {
                         ? hosts.describe()
                         : GroupStatusJson.describe(
                                 image, health, authority.quorumHealth().hasQuorum());
+        restores.summary().ifPresent(restore -> restore.addTo(data));
         distribution.addTo(data, image.collections().size());
         ClusterUploads.summary(image, health).ifPresent(uploads -> uploads.addTo(data));
         return Map.of("data", data);

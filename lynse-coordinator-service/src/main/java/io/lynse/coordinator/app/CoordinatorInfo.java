@@ -9,6 +9,7 @@ import io.lynse.metadata.CoordinatorImage;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Provides a coordinator's responses on the unauthenticated routes, always in the success envelope.
@@ -22,8 +23,14 @@ final class CoordinatorInfo implements ServiceInfo {
     private final String coordinatorId;
     private final MetadataAuthority authority;
     private final ClusterHealth health;
+    private final BooleanSupplier restoring;
 
-    CoordinatorInfo(String coordinatorId, MetadataAuthority authority, ClusterHealth health) {
+    CoordinatorInfo(
+            String coordinatorId,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            BooleanSupplier restoring) {
+        this.restoring = restoring;
         this.coordinatorId = coordinatorId;
         this.authority = authority;
         this.health = health;
@@ -59,6 +66,16 @@ final class CoordinatorInfo implements ServiceInfo {
 
     @Override
     public Readiness readiness() {
+        if (restoring.getAsBoolean()) {
+            return new Readiness(
+                    false,
+                    envelope(
+                            Map.of(
+                                    "status",
+                                    "not_ready",
+                                    "reason",
+                                    "the cluster is being restored from the object store")));
+        }
         return authority.image().groups().keySet().stream()
                 .filter(group -> health.group(group).isEmpty())
                 .findFirst()

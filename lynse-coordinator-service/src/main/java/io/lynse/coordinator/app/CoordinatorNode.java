@@ -29,6 +29,8 @@ import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.metadata.OwnerDiscovery;
 import io.lynse.coordinator.metadata.OwnerSupervisor;
 import io.lynse.coordinator.metadata.StateFile;
+import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.coordinator.restore.StoredFormation;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RetryTimeouts;
 import io.lynse.coordinator.search.ReadService;
@@ -38,6 +40,7 @@ import io.lynse.coordinator.upload.ClusterBackupSource;
 import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.app.HttpApi;
+import io.lynse.http.app.RestoreSettings;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.backup.BackupRoutes;
@@ -45,6 +48,7 @@ import io.lynse.http.backup.BackupSource;
 import io.lynse.http.tls.Tls;
 import io.lynse.model.Deadline;
 import io.lynse.model.HybridClock;
+import io.lynse.objectstore.store.ConfiguredStore;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -72,6 +76,7 @@ import java.util.UUID;
     HttpApi.class,
     BackupRoutes.class,
     CoordinatorPeering.class,
+    CoordinatorRestores.class,
     CoordinatorStreams.class,
     CoordinatorUploads.class
 })
@@ -106,14 +111,19 @@ public class CoordinatorNode {
 
     @Bean
     MetadataAuthority authority(
-            CoordinatorSettings settings, StateFile cache, ShardClients shards) {
+            CoordinatorSettings settings,
+            StateFile cache,
+            ShardClients shards,
+            ConfiguredStore store,
+            RestoreSettings restore) {
         try {
             var owners =
                     new OwnerDiscovery(
-                            settings.cluster(),
-                            settings.owners(),
-                            randomId(),
-                            node -> shards.at(node.uri()).owner());
+                                    settings.cluster(),
+                                    settings.owners(),
+                                    randomId(),
+                                    node -> shards.at(node.uri()).owner())
+                            .formingFrom(new StoredFormation(settings.cluster(), store, restore));
             return StartupInterrupter.runInterruptibly(
                     () -> owners.connect(cache, Deadline.after(settings.ownersWait())));
         } catch (RuntimeException failure) {
@@ -243,8 +253,12 @@ public class CoordinatorNode {
 
     @Bean
     ServiceInfo serviceInfo(
-            CoordinatorSettings settings, MetadataAuthority authority, ClusterHealth health) {
-        return new CoordinatorInfo(settings.coordinatorId(), authority, health);
+            CoordinatorSettings settings,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            RestoreService restores) {
+        return new CoordinatorInfo(
+                settings.coordinatorId(), authority, health, restores::isRestoringCluster);
     }
 
     @Bean(initMethod = "start")

@@ -3,6 +3,7 @@ package io.lynse.coordinator.app;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.stream.ClusterLogBackend;
 import io.lynse.http.logs.LogApiSettings;
@@ -40,6 +41,7 @@ class CoordinatorStreams {
             ClusterHealth health,
             ClusterLogBackend backend,
             LogApiSettings logs,
+            RestoreService restores,
             ObjectProvider<HostStatusJson> hosts) {
         var census =
                 new StreamCensus(
@@ -47,6 +49,7 @@ class CoordinatorStreams {
                         backend::isAvailable,
                         StreamSizes.byQuery(),
                         logs.partitionCount());
-        return new ClusterSummaryController(authority, health, census, hosts.getIfAvailable());
+        return new ClusterSummaryController(
+                authority, health, restores, census, hosts.getIfAvailable());
     }
 }

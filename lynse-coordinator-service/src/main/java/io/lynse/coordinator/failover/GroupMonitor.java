@@ -374,7 +374,10 @@ final class GroupMonitor {
             case FailoverDecision.Keep _, FailoverDecision.HandOver _ ->
                     new GroupStatus(id, group.epoch(), null);
             case FailoverDecision.NoSafeMember(_, Problem problem) ->
-                    new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
+                    new GroupStatus(
+                            id,
+                            group.epoch(),
+                            withRestoreAdvice(group, withPrimaryStatus(group, problem)));
             case FailoverDecision.FailureUnconfirmed(_, Problem problem) ->
                     new GroupStatus(id, group.epoch(), withPrimaryStatus(group, problem));
             case FailoverDecision.Promote promote ->
@@ -394,6 +397,19 @@ final class GroupMonitor {
                                             ProblemCode.NOT_PROBED,
                                             group.primary() + " has not responded yet")));
         };
+    }
+
+    private Problem withRestoreAdvice(ShardGroupImage group, Problem problem) {
+        if (group.awaitsRestore()) {
+            return new Problem(problem.code(), "it is being restored from the object store");
+        }
+        if (!context.health().advisesRestore() || problem.code() == ProblemCode.WAITING_FOR_WITNESS)
+            return problem;
+        return new Problem(
+                problem.code(),
+                problem.message()
+                        + ". If every member has lost its data, run: lynse cluster restore-group "
+                        + id);
     }
 
     private String promotionReason(MemberImage candidate, boolean isLeader) {

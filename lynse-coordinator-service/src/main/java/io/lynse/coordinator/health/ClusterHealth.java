@@ -29,6 +29,7 @@ public final class ClusterHealth {
     private final Map<String, Integer> formatLevels = new ConcurrentHashMap<>();
     private volatile Supplier<Optional<UploadReport>> imageUploads = Optional::empty;
     private volatile boolean hasStreams;
+    private volatile boolean advisesRestore;
 
     public void put(NodeStatus status) {
         NodeReport report = status.report();
@@ -75,6 +76,15 @@ public final class ClusterHealth {
      */
     public Optional<Integer> formatLevel(String uri) {
         return Optional.ofNullable(formatLevels.get(uri));
+    }
+
+    /** Records that this coordinator has an object store from which it can restore a group. */
+    public void enableRestoreAdvice() {
+        advisesRestore = true;
+    }
+
+    public boolean advisesRestore() {
+        return advisesRestore;
     }
 
     /** Returns whether any member has ever reported a log stream. */

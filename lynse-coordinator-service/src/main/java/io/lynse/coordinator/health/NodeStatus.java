@@ -4,6 +4,7 @@ import io.lynse.coordinator.shardclient.NodeReport;
 import io.lynse.coordinator.shardclient.Transport;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -93,6 +94,15 @@ public record NodeStatus(
                             + "; restore the correct data directory, or restart the node with an"
                             + " empty one";
             return new NodeStatus(member, NodeState.OTHER_GROUP, reason, breakerOpen, report, "");
+        }
+        if (member.is(ShardGroupImage.AWAITING_RESTORE)) {
+            return new NodeStatus(
+                    member,
+                    NodeState.OTHER_NODE,
+                    "the member is waiting for its data from the object store",
+                    breakerOpen,
+                    report,
+                    "");
         }
         NodeId expected = member.nodeId();
         if (expected != null && !expected.equals(report.nodeId())) {

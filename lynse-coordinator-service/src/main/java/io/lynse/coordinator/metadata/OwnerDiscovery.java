@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -34,13 +35,19 @@ public final class OwnerDiscovery {
     private static final Logger log = LoggerFactory.getLogger(OwnerDiscovery.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration STORE_RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    /** How long a refusing host keeps listening, so that the other seeds reach the same refusal. */
+    private static final Duration EXIT_DELAY = Duration.ofSeconds(6);
 
     private final ClusterConfig cluster;
     private final List<NodeAddress> wanted;
     private final Set<NodeAddress> nodes = new LinkedHashSet<>();
     private final Function<NodeAddress, OwnerClient> clients;
     private final byte[] proposer;
+    private FirstImageSource firstImage;
     private long proposals;
+    private int refusals;
 
     /**
      * Prepares the discovery.
@@ -57,8 +64,15 @@ public final class OwnerDiscovery {
         this.wanted = List.copyOf(wanted);
         this.proposer = proposer.clone();
         this.clients = clients;
+        this.firstImage = _ -> cluster.firstImage(UUID.randomUUID().toString());
         nodes.addAll(wanted);
         nodes.addAll(cluster.nodes());
+    }
+
+    /** Replaces the configured first image of a new cluster, and returns this object. */
+    public OwnerDiscovery formingFrom(FirstImageSource source) {
+        firstImage = source;
+        return this;
     }
 
     /**
@@ -149,6 +163,9 @@ public final class OwnerDiscovery {
                                                 + " the cached metadata");
                         return follow(wanted, new ImageFollower(0, cached), cache);
                     }
+                    // The missing seed may have exited because it must not form a cluster.
+                    if (layout instanceof HostLayout.NewCluster)
+                        prepare(firstImage::verify, deadline);
                     String prefix =
                             corruption != null
                                     ? corruption + ", and"
@@ -191,7 +208,7 @@ public final class OwnerDiscovery {
                                                 + " coordinator's cache with "
                                                 + MetadataRecovery.COMMAND));
             }
-            sleep();
+            sleep(RETRY_INTERVAL);
         }
     }
 
@@ -278,16 +295,17 @@ public final class OwnerDiscovery {
             List<NodeAddress> responded,
             List<NodeAddress> missing,
             Deadline deadline) {
+        // Before any owner joins, so that a refusal leaves the nodes empty.
+        var image = new AtomicReference<@Nullable ClusterImage>();
+        prepare(() -> image.set(firstImage.create(group)), deadline);
+        ClusterImage first = image.get();
+        if (first == null) return;
         try {
             for (NodeAddress owner : missing) {
                 clients.apply(owner).join(group, members, deadline.atMost(CALL_TIMEOUT));
             }
             var id = new OwnerClient.ProposalId(proposer, Long.MAX_VALUE - proposals++);
-            clients.apply(responded.getFirst())
-                    .form(
-                            id,
-                            cluster.firstImage(UUID.randomUUID().toString()),
-                            deadline.atMost(CALL_TIMEOUT));
+            clients.apply(responded.getFirst()).form(id, first, deadline.atMost(CALL_TIMEOUT));
             log.atInfo().addKeyValue("owners", members).log("cluster formed");
         } catch (LynseException failed) {
             log.atInfo()
@@ -296,9 +314,34 @@ public final class OwnerDiscovery {
         }
     }
 
-    private static void sleep() {
+    /**
+     * Runs a step of the {@link FirstImageSource}. The first refusal is ignored, because another
+     * coordinator may have formed this cluster and uploaded its image since the survey.
+     */
+    private void prepare(Runnable step, Deadline deadline) {
         try {
-            Thread.sleep(RETRY_INTERVAL);
+            step.run();
+        } catch (ConfigException refused) {
+            if (refusals++ == 0 && !deadline.passed()) return;
+            if (cluster.hostLayout() != null) {
+                log.atError()
+                        .addKeyValue("reason", refused.getMessage())
+                        .log("refusing to form a cluster");
+                sleep(EXIT_DELAY);
+            }
+            throw refused;
+        } catch (LynseException unknown) {
+            if (deadline.passed()) throw new ConfigException(unknown.error().message());
+            log.atWarn()
+                    .addKeyValue("reason", unknown.error().message())
+                    .log("waiting to form the cluster");
+            sleep(STORE_RETRY_INTERVAL);
+        }
+    }
+
+    private static void sleep(Duration time) {
+        try {
+            Thread.sleep(time);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new ConfigException("interrupted while discovering the metadata owners");

@@ -23,6 +23,7 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.wire.BulkMessage;
@@ -48,6 +49,8 @@ import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.QueryEventsReply;
 import io.lynse.wire.v1.QueryEventsRequest;
 import io.lynse.wire.v1.ReadRowsRequest;
+import io.lynse.wire.v1.RestoreMemberReply;
+import io.lynse.wire.v1.RestoreMemberRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -425,6 +428,27 @@ public final class ShardClient {
                 HandOverRequest.newBuilder().setFence(fence.toMessage()).setBegin(begin).build();
         return call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).handOver(request))
                 .getHandedOver();
+    }
+
+    /**
+     * Starts to install a checkpoint from the object store on an empty member, or reads the
+     * progress.
+     *
+     * @return the progress, or empty once the checkpoint is installed
+     */
+    public Optional<RebuildProgress> restore(
+            String clusterId, ShardGroupId group, String manifestKey, Deadline deadline) {
+        var request =
+                RestoreMemberRequest.newBuilder()
+                        .setClusterId(clusterId)
+                        .setGroup(group.value())
+                        .setManifestKey(manifestKey)
+                        .build();
+        RestoreMemberReply reply =
+                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).restoreMember(request));
+        return reply.hasProgress()
+                ? Optional.of(RebuildProgress.of(reply.getProgress()))
+                : Optional.empty();
     }
 
     /** Marks a replica for rebuild from a snapshot of its primary. */

@@ -663,7 +663,7 @@ class CoordinatorsIT {
 
         @Bean
         ServiceInfo serviceInfo(MetadataAuthority authority, ClusterHealth health) {
-            return new CoordinatorInfo("test", authority, health);
+            return new CoordinatorInfo("test", authority, health, () -> false);
         }
 
         @Bean

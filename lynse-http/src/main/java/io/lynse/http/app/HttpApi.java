@@ -16,6 +16,7 @@ import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
+import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -50,6 +51,7 @@ import java.util.function.Supplier;
 @EnableConfigurationProperties({
     HttpApiSettings.class,
     LogApiSettings.class,
+    RestoreSettings.class,
     StoreSettings.class,
     TlsSettings.class
 })
@@ -165,7 +167,11 @@ public class HttpApi {
     @Bean
     ConfiguredStore configuredStore(StoreSettings settings, MeterRegistry registry) {
         return new ConfiguredStore(
-                settings.location().map(store -> new MeteredObjectStore(store.open(), registry)),
+                settings.location()
+                        .map(
+                                store ->
+                                        new GuardedObjectStore(
+                                                new MeteredObjectStore(store.open(), registry))),
                 settings.uploadInterval(),
                 settings.gracePeriod(),
                 settings.cacheSize().toBytes());

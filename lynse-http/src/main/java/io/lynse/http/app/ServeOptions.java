@@ -216,6 +216,21 @@ public final class ServeOptions {
 
     @Mixin private final StoreOptions store = new StoreOptions();
 
+    @Option(
+            names = "--restore-from-bucket",
+            description =
+                    "if the data directory is empty, restore the newest state in the object store")
+    @Env("LYNSE_RESTORE_FROM_BUCKET")
+    private boolean restoreFromBucket;
+
+    @Option(
+            names = "--restore-from-backup",
+            paramLabel = "NAME",
+            description =
+                    "if the data directory is empty, restore this backup from the object store")
+    @Env("LYNSE_RESTORE_FROM_BACKUP")
+    private @Nullable String restoreFromBackup;
+
     @Option(names = "--disable-internal-rpc", description = "do not listen for gRPC")
     @Env("LYNSE_DISABLE_INTERNAL_RPC")
     private boolean disableInternalRpc;
@@ -318,6 +333,11 @@ public final class ServeOptions {
             throw new SettingsException(
                     "--log-level must be error, warn, info, debug or trace: " + logLevel);
         }
+        if (restoreFromBucket && restoreFromBackup != null && !restoreFromBackup.isEmpty()) {
+            throw new SettingsException(
+                    "--restore-from-bucket and --restore-from-backup exclude each other; remove"
+                            + " one");
+        }
         logFormat();
         atLeast(1, "--keep-alive-secs", keepAliveSecs);
         atLeast(1, "--json-limit-mb", jsonLimitMb);
@@ -372,6 +392,9 @@ public final class ServeOptions {
         properties.put("lynse.http.max-collection-vectors", maxCollectionVectors);
         properties.put("lynse.http.max-collection-vector-bytes", maxCollectionVectorBytes);
         properties.put("lynse.http.audit-log", auditLog);
+        if (restoreFromBucket) properties.put("lynse.restore.from-bucket", true);
+        if (restoreFromBackup != null)
+            properties.put("lynse.restore.from-backup", restoreFromBackup);
         properties.putAll(streams.springProperties());
         properties.putAll(store.springProperties());
         return properties;

@@ -1,6 +1,7 @@
 package io.lynse.metadata.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.ClusterImage;
@@ -69,6 +70,19 @@ public final class ImageWire {
                 .forEach(coordinator -> out.addCoordinators(coordinator(coordinator)));
         if (image.topology() != null) out.setTopology(HostWire.topology(image.topology()));
         return out.build();
+    }
+
+    /**
+     * Decodes a serialized {@link MetadataImage}.
+     *
+     * @throws IllegalArgumentException if the bytes are not an image
+     */
+    public static ClusterImage fromBytes(ByteString bytes) {
+        try {
+            return image(MetadataImage.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException(malformed.getMessage(), malformed);
+        }
     }
 
     public static ClusterImage image(MetadataImage message) {

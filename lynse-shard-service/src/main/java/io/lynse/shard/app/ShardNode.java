@@ -4,6 +4,8 @@ import io.lynse.engine.Engine;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
+import io.lynse.http.app.RestoreFilter;
+import io.lynse.http.app.RestoreSettings;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.backup.BackupRoutes;
@@ -30,6 +32,8 @@ import io.lynse.shard.metrics.IndexMetrics;
 import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
+import io.lynse.shard.restore.ManifestInstaller;
+import io.lynse.shard.restore.StandaloneRestore;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
@@ -45,19 +49,24 @@ import io.prometheus.metrics.model.snapshots.Labels;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The object graph of a shard node. Beans are closed in reverse order: the listeners first, and the
@@ -205,15 +214,42 @@ public class ShardNode {
             HybridClock clock,
             GrpcPeers peers,
             GrpcGroupMetadata metadata,
+            ConfiguredStore store,
             ShardSettings settings) {
         return MemberDriver.start(
                 engine.storage(),
                 membership,
-                new ReplicaRebuild(engine.storage(), catchUp, snapshotSources, clock),
+                new ReplicaRebuild(engine.storage(), catchUp, snapshotSources, clock)
+                        .restoringFrom(ManifestInstaller.of(store)),
                 peers,
                 metadata,
                 settings.replication(),
                 System::nanoTime);
+    }
+
+    /**
+     * Depends on the member, which sets the commit rule of the log before a restore replaces it.
+     */
+    @Bean
+    @DependsOn("member")
+    StandaloneRestore standaloneRestore(
+            Engine engine,
+            NodeMembership membership,
+            HybridClock clock,
+            ConfiguredStore store,
+            RestoreSettings settings,
+            GrpcSettings grpc) {
+        var restore = new StandaloneRestore(engine.storage(), membership, clock);
+        restore.start(store, settings, grpc.enabled());
+        return restore;
+    }
+
+    @Bean
+    FilterRegistrationBean<RestoreFilter> restoreFilter(
+            ObjectProvider<StandaloneRestore> provider) {
+        // Filters are created with the web server, which must not open the engine.
+        Supplier<StandaloneRestore> restore = SingletonSupplier.of(provider::getObject);
+        return RestoreFilter.registration(() -> restore.get().progress());
     }
 
     @Bean
@@ -308,6 +344,7 @@ public class ShardNode {
             GrpcLifecycle grpc,
             Engine engine,
             MemberDriver member,
+            StandaloneRestore restore,
             MetadataOwner owner) {
         return ServiceInfo.node(
                 settings.dataDir(),
@@ -315,8 +352,14 @@ public class ShardNode {
                         grpc.isRunning()
                                 && engine.quarantine() == null
                                 && member.failure() == null
+                                && restore.progress().isEmpty()
                                 && !owner.hasFailed(),
-                () -> readinessDetails(engine, member, owner));
+                () ->
+                        restore.progress().isPresent()
+                                ? Map.of(
+                                        "trouble",
+                                        "this node is being restored from the object store")
+                                : readinessDetails(engine, member, owner));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.lynse.http.shards.StreamSizes;
 import io.lynse.shard.database.StandaloneLogBackend;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metrics.StreamServiceMetrics;
+import io.lynse.shard.restore.StandaloneRestore;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 
@@ -37,11 +38,13 @@ class ShardNodeStreams {
 
     @Bean
     StandaloneStatusController standaloneStatusController(
+            StandaloneRestore restore,
             Engine engine,
             StandaloneLogBackend backend,
             CheckpointUploader uploader,
             LogApiSettings logs) {
         return new StandaloneStatusController(
+                restore,
                 engine,
                 new StreamCensus(
                         backend::shards, _ -> true, StreamSizes.byQuery(), logs.partitionCount()),

@@ -7,6 +7,7 @@ import io.lynse.http.shards.StreamDistribution;
 import io.lynse.http.shards.UploadSummary;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.shard.restore.StandaloneRestore;
 import io.lynse.shard.upload.CheckpointUploader;
 
 import org.springframework.web.bind.annotation.GetMapping;
@@ -19,11 +20,17 @@ import java.util.Map;
 /** Serves {@code /api/v1/cluster/status} on a standalone node, as a cluster of one. */
 @RestController
 final class StandaloneStatusController {
+    private final StandaloneRestore restore;
     private final Engine engine;
     private final StreamCensus streams;
     private final CheckpointUploader uploader;
 
-    StandaloneStatusController(Engine engine, StreamCensus streams, CheckpointUploader uploader) {
+    StandaloneStatusController(
+            StandaloneRestore restore,
+            Engine engine,
+            StreamCensus streams,
+            CheckpointUploader uploader) {
+        this.restore = restore;
         this.engine = engine;
         this.streams = streams;
         this.uploader = uploader;
@@ -35,6 +42,7 @@ final class StandaloneStatusController {
         boolean serving = engine.quarantine() == null;
         var data = new LinkedHashMap<String, Object>();
         data.put("status", !serving ? "down" : isDegraded() ? "degraded" : "healthy");
+        restore.summary().ifPresent(summary -> summary.addTo(data));
         data.put("node_count", 1);
         data.put("nodes", List.of(node(serving)));
         distribution.addTo(data, serving ? engine.catalog().collections().size() : 0);
@@ -50,6 +58,7 @@ final class StandaloneStatusController {
     private boolean isDegraded() {
         EngineHealth health = engine.health();
         return health.fatalFailure() != null
+                || restore.progress().isPresent()
                 || health.isFull()
                 || !health.unavailableCollections().isEmpty();
     }

@@ -18,6 +18,7 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.shard.backup.CheckpointImage;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.IndexBuildWaiter;
@@ -61,6 +62,8 @@ import io.lynse.wire.v1.QueryEventsReply;
 import io.lynse.wire.v1.QueryEventsRequest;
 import io.lynse.wire.v1.ReadFence;
 import io.lynse.wire.v1.ReadRowsRequest;
+import io.lynse.wire.v1.RestoreMemberReply;
+import io.lynse.wire.v1.RestoreMemberRequest;
 import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
@@ -470,6 +473,25 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 () -> {
                     member.markForRebuild(Fences.fence(request.getFence()), Deadlines.current());
                     return GiveUpCopyReply.getDefaultInstance();
+                });
+    }
+
+    @Override
+    public void restoreMember(
+            RestoreMemberRequest request, StreamObserver<RestoreMemberReply> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () -> {
+                    ShardGroupId group =
+                            Replies.decode("group", () -> new ShardGroupId(request.getGroup()));
+                    var out = RestoreMemberReply.newBuilder();
+                    member.restore(
+                                    request.getClusterId(),
+                                    group,
+                                    request.getManifestKey(),
+                                    Deadlines.current())
+                            .ifPresent(progress -> out.setProgress(rebuildProgress(progress)));
+                    return out.build();
                 });
     }
 

@@ -7,6 +7,7 @@ import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metrics.MemberMetrics;
 import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.replica.ReplicaRebuild;
+import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
@@ -45,10 +46,11 @@ record OpenMember(
             var catchUp = new CatchUp(engine.storage(), shared.settings.catchUp());
             var rebuild =
                     new ReplicaRebuild(
-                            engine.storage(),
-                            catchUp,
-                            shared.clients.snapshotSources(engine.nodeId()),
-                            shared.clock);
+                                    engine.storage(),
+                                    catchUp,
+                                    shared.clients.snapshotSources(engine.nodeId()),
+                                    shared.clock)
+                            .restoringFrom(ManifestInstaller.of(shared.settings.store()));
             var driver =
                     MemberDriver.start(
                             engine.storage(),

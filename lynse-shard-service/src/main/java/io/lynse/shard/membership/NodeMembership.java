@@ -20,6 +20,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Holds this node's role and epochs, and persists them in the membership file. The replication
@@ -39,6 +40,7 @@ public final class NodeMembership {
     private final MembershipFile file;
     private volatile RuntimeState state;
     private volatile boolean joining;
+    private volatile Supplier<Optional<String>> restoreProgress = Optional::empty;
 
     private NodeMembership(MembershipFile file, RuntimeState started) {
         this.file = file;
@@ -109,6 +111,27 @@ public final class NodeMembership {
         exclusive.unlock();
     }
 
+    /**
+     * Rejects all direct requests while {@code progress} describes a running restore. Call this
+     * before the node serves.
+     */
+    public void rejectRequestsDuring(Supplier<Optional<String>> progress) {
+        restoreProgress = progress;
+    }
+
+    /** Returns whether a standalone restore is incomplete. */
+    public boolean isRestoring() {
+        return restoreProgress.get().isPresent();
+    }
+
+    private void requireRestored() {
+        Optional<String> progress = restoreProgress.get();
+        if (progress.isPresent()) {
+            throw new LynseException(
+                    new LynseError.Unavailable(progress.get(), Duration.ofSeconds(5)));
+        }
+    }
+
     /** Resumes standalone operation because the node cannot join in its current state. */
     public void abortJoining() {
         joining = false;
@@ -155,6 +178,7 @@ public final class NodeMembership {
      * @param operation what the client must do through the coordinator, as a verb phrase
      */
     public void requireStandalone(String operation) {
+        requireRestored();
         Assignment assignment = state.persistent().assignment();
         if (assignment == null && joining) {
             throw new LynseException(
@@ -172,6 +196,7 @@ public final class NodeMembership {
      *     cluster member
      */
     public void checkDirectRead(ReadContext reading) {
+        requireRestored();
         Assignment assignment = state.persistent().assignment();
         if (assignment == null) return;
         if (reading.consistency() == ReadContext.Consistency.STRONG) {

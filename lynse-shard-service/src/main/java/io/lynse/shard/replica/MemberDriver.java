@@ -430,6 +430,29 @@ public final class MemberDriver implements AutoCloseable {
     }
 
     /**
+     * Starts to fill this empty member from the object store, or reports the progress.
+     *
+     * @return the progress, or empty once the manifest is installed
+     * @throws LynseException Unavailable if this node has not joined the group; Conflict if it has
+     *     other data, or if the attempt has failed
+     */
+    public Optional<CatchUpProgress> restore(
+            String clusterId, ShardGroupId group, String manifestKey, Deadline deadline) {
+        Running current = running;
+        if (current == null || !belongsTo(clusterId, group)) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "this node has not joined shard group " + group + " yet", RETRY_AFTER));
+        }
+        Optional<String> failure =
+                await(current.loop().submit(() -> current.member().restore(manifestKey)), deadline);
+        if (failure.isPresent()) throw new LynseException(new LynseError.Conflict(failure.get()));
+        return MemberRestore.isInstalled(storage, manifestKey)
+                ? Optional.empty()
+                : Optional.of(rebuild.progress());
+    }
+
+    /**
      * Returns the fatal error that stopped replication, or null if there is none. Only a restart of
      * the process clears it.
      */

@@ -6,13 +6,16 @@ import io.lynse.shard.replication.MemberCore.NeededSnapshot;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.snapshot.RemoteSnapshotSources;
+import io.lynse.shard.snapshot.StoredSnapshots;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -35,6 +38,10 @@ public final class ReplicaRebuild implements AutoCloseable {
     private final ExecutorService executor =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("lynse-rebuild").factory());
+    private volatile StoredSnapshots stored = StoredSnapshots.NONE;
+    private volatile @Nullable MemberRestore restore;
+    private volatile @Nullable String
+            restoreFailure; // shown to coordinators until the next attempt
     private @Nullable NeededSnapshot fetching;
     private boolean mayHaveStagedFiles = true; // a previous process may have left staged files
 
@@ -54,6 +61,46 @@ public final class ReplicaRebuild implements AutoCloseable {
         this.clock = clock;
     }
 
+    /** Enables restores from the object store, and returns this object. */
+    public ReplicaRebuild restoringFrom(StoredSnapshots source) {
+        stored = source;
+        return this;
+    }
+
+    /**
+     * Starts a restore from the object store, unless it is already running.
+     *
+     * @return why the previous attempt for this manifest failed, in which case none is started
+     */
+    Optional<String> restore(String manifestKey, MemberRestore.Installation installation) {
+        MemberRestore current = restore;
+        if (current != null && current.isFor(manifestKey)) {
+            if (!current.hasEnded()) return Optional.empty();
+            restore = null;
+            restoreFailure = current.failure();
+            return Optional.ofNullable(current.failure());
+        }
+        cancelRestore();
+        var next = new MemberRestore(storage, manifestKey);
+        restore = next;
+        mayHaveStagedFiles = true;
+        runAsync(() -> next.run(stored, installation));
+        return Optional.empty();
+    }
+
+    private void cancelRestore() {
+        MemberRestore current = restore;
+        restore = null;
+        restoreFailure = null;
+        if (current != null) current.cancel();
+    }
+
+    /** Like {@link #install}, for a snapshot from the object store. */
+    void installRestored(SnapshotReceiver receiver) {
+        storage.install(receiver);
+        clock.observe(storage.largestStamp());
+    }
+
     /**
      * Fetches a snapshot. Failures are retried until the transfer completes or is cancelled.
      *
@@ -67,6 +114,7 @@ public final class ReplicaRebuild implements AutoCloseable {
             long stream,
             Consumer<SnapshotContents> whenFetched,
             Consumer<RuntimeException> onStartFailure) {
+        cancelRestore();
         fetching = new NeededSnapshot(fence.epoch(), stream);
         mayHaveStagedFiles = true;
         runAsync(
@@ -101,13 +149,18 @@ public final class ReplicaRebuild implements AutoCloseable {
 
     /** Discards staged files and releases the snapshot lease, once this member is in sync. */
     void onInSync() {
+        restoreFailure = null;
         if (!mayHaveStagedFiles || fetching != null) return;
         mayHaveStagedFiles = false;
         runAsync(catchUp::discard);
     }
 
     CatchUpProgress progress() {
-        return catchUp.progress();
+        String failure = restoreFailure;
+        if (failure != null)
+            return new CatchUpProgress(CatchUpProgress.Phase.FETCHING, 0, 0, failure);
+        MemberRestore current = restore;
+        return current == null || current.hasEnded() ? catchUp.progress() : current.progress();
     }
 
     private void runAsync(Runnable work) {
@@ -124,6 +177,7 @@ public final class ReplicaRebuild implements AutoCloseable {
     /** Cancels the running transfer. */
     @Override
     public void close() {
+        cancelRestore();
         executor.shutdownNow();
         catchUp.close();
     }

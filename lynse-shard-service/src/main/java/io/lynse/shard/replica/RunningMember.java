@@ -28,6 +28,7 @@ import io.lynse.storage.directory.RebuildMarker;
 import io.lynse.storage.log.LogFailedException;
 import io.lynse.storage.log.LogReader;
 import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotReceiver;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -329,16 +330,7 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
         Fence fence = new Fence(assignment().view().group(), epoch);
         Consumer<SnapshotContents> fetched =
                 contents ->
-                        loop.enqueue(
-                                new Event.SnapshotFetched(
-                                        epoch,
-                                        stream,
-                                        new MemberLog.Recovered(
-                                                contents.firstLsn(),
-                                                new EpochHistory(contents.epochs()),
-                                                contents.applied(),
-                                                Map.of(),
-                                                Map.of())));
+                        loop.enqueue(new Event.SnapshotFetched(epoch, stream, logState(contents)));
         storageState
                 .rebuild()
                 .fetch(
@@ -349,9 +341,52 @@ final class RunningMember implements MemberLoop.Member, PeerSender.Node {
                         cause -> loop.execute(() -> onFailure(cause)));
     }
 
+    private static MemberLog.Recovered logState(SnapshotContents contents) {
+        return new MemberLog.Recovered(
+                contents.firstLsn(),
+                new EpochHistory(contents.epochs()),
+                contents.applied(),
+                Map.of(),
+                Map.of());
+    }
+
+    /**
+     * Continues the restore of a manifest from the object store.
+     *
+     * @return why the restore has failed or is not possible, or empty if it is running or complete
+     */
+    Optional<String> restore(String manifestKey) {
+        if (MemberRestore.isInstalled(storageState.storage(), manifestKey)) return Optional.empty();
+        if (!core.isRestorable()) {
+            return Optional.of(
+                    "the member has other data, which a restore never replaces; use force-promote");
+        }
+        // A transfer from a lost primary would occupy the snapshot receiver forever.
+        if (core.neededSnapshot() != null) {
+            core.restore(MemberLog.Recovered.EMPTY).forEach(this::execute);
+            storageState.rebuild().cancelUnless(null);
+        }
+        return storageState
+                .rebuild()
+                .restore(manifestKey, receiver -> loop.submit(() -> installRestored(receiver)));
+    }
+
+    private boolean installRestored(SnapshotReceiver receiver) {
+        if (!core.isRestorable() || core.neededSnapshot() != null) return false;
+        core.restore(logState(receiver.verified())).forEach(this::execute);
+        storage.detach();
+        storageState.rebuild().installRestored(receiver);
+        attachInstalledLog();
+        return true;
+    }
+
     private void install(long stream) {
         storage.detach();
         storageState.rebuild().install(stream);
+        attachInstalledLog();
+    }
+
+    private void attachInstalledLog() {
         ReplicatedLog current = storageState.log();
         if (current == null) {
             throw new IllegalStateException(

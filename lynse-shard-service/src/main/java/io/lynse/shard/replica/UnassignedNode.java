@@ -40,7 +40,9 @@ record UnassignedNode(LocalReplica storage, NodeMembership membership) {
     Optional<String> prepareToJoin(GroupView view, String uri) {
         membership.beginJoining();
         boolean holdsData =
-                storage.quarantineReason() != null || !storage.lastLsn().equals(Lsn.NONE);
+                membership.isRestoring()
+                        || storage.quarantineReason() != null
+                        || !storage.lastLsn().equals(Lsn.NONE);
         if (!(MembershipPolicy.onView(membership.state(), view, uri, holdsData)
                 instanceof ViewDecision.Reject(String reason))) {
             return Optional.empty();

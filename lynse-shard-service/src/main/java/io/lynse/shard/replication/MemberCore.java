@@ -163,6 +163,27 @@ public final class MemberCore {
         return follower != null && nanos - lastPrimaryContactAtNanos < within.toNanos();
     }
 
+    /** Returns whether a checkpoint from the object store may replace this member's data. */
+    public boolean isRestorable() {
+        return primary == null
+                && failure == null
+                && integrity == DataIntegrity.INTACT
+                && log.last().equals(Lsn.NONE);
+    }
+
+    /**
+     * Ends the replication stream of a {@linkplain #isRestorable restorable} member, and replaces
+     * its log state. A primary that returns must start a new stream, which reconciles the new log.
+     */
+    public List<Effect> restore(MemberLog.Recovered found) {
+        if (!isRestorable()) throw new IllegalStateException("the member is not empty");
+        var out = new Effects();
+        forgetPrimary("the member is being restored from the object store", out);
+        log.reset(found);
+        checksums.clear();
+        return out.all();
+    }
+
     public MemberReport report(long nanos) {
         MembershipPolicy.Report membership = MembershipPolicy.report(runtime);
         return new MemberReport(

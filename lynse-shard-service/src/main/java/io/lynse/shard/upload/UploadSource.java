@@ -51,7 +51,7 @@ final class UploadSource implements AutoCloseable {
      *     shard node that has not joined its cluster yet
      */
     @Nullable UploadTarget target(boolean evenIfEmpty) {
-        if (closed) return null;
+        if (closed || membership.isRestoring()) return null;
         Assignment assignment = assignment();
         if (assignment == null) {
             boolean empty =

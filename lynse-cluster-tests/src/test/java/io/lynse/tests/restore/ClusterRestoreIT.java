@@ -1,0 +1,167 @@
+package io.lynse.tests.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.http.auth.ApiKeys;
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
+import io.lynse.testkit.http.RequestBodies;
+import io.lynse.testkit.process.FreePorts;
+import io.lynse.tests.inprocess.Server;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Restores a cluster from {@code cluster.json} whose group sg0 has one member, and sg1 two. */
+@Tag("long")
+class ClusterRestoreIT {
+    private static final Map<String, Object> RESTORE = Map.of("lynse.restore.from-bucket", true);
+
+    @TempDir Path directory;
+    private final List<Integer> ports = FreePorts.find(4);
+    private final Map<Integer, Server> nodes = new HashMap<>();
+
+    @AfterEach
+    void stopNodes() {
+        nodes.values().forEach(Server::close);
+        nodes.clear();
+    }
+
+    @Test
+    void aLostGroupAndThenTheWholeClusterAreRestored() throws IOException {
+        startNodes("first", Map.of());
+        SampleData.Answers expected;
+        try (Server coordinator = startCoordinator("first", Map.of())) {
+            Api api = coordinator.api();
+            var data = new SampleData(api);
+            data.load();
+            data.upload();
+            expected = data.answers();
+            assertThat(restoreGroup(api, "sg0").status()).isEqualTo(409);
+            assertThat(restoreGroup(api, "sg9").status()).isEqualTo(404);
+
+            Objects.requireNonNull(nodes.remove(0)).close();
+            assertThat(restoreGroup(api, "sg0").error()).contains("accept_data_loss");
+            startNode(0, "wiped", Map.of());
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () ->
+                                    api.clusterInfo()
+                                            .path("degraded_reasons")
+                                            .toString()
+                                            .contains("lynse cluster restore-group sg0"));
+            restoreGroup(api, "sg0").orFail("restore-group");
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            () ->
+                                    api.call("/cluster/restore-status", Map.of("group", "sg0"))
+                                            .path("phase")
+                                            .asString()
+                                            .equals("restored"));
+            assertThat(data.answers()).isEqualTo(expected);
+            data.assertAcceptsWrites("after_group");
+            data.upload();
+            expected = data.answers();
+        }
+        stopNodes();
+
+        startNodes("second", RESTORE);
+        assertThatThrownBy(() -> startCoordinator("second", Map.of()).close())
+                .hasStackTraceContaining("--restore-from-bucket");
+        try (Server coordinator = startCoordinator("second", RESTORE)) {
+            var data = new SampleData(coordinator.api());
+            data.awaitReady();
+            assertThat(data.answers()).isEqualTo(expected);
+            assertThat(data.status().at("/restore/groups").findValuesAsString("complete_until"))
+                    .hasSize(2)
+                    .allSatisfy(Instant::parse);
+            data.assertAcceptsWrites("after_cluster");
+            expected = data.answers();
+        }
+        try (Server coordinator = startCoordinator("second", RESTORE)) {
+            assertThat(new SampleData(coordinator.api()).answers()).isEqualTo(expected);
+        }
+    }
+
+    private static ApiResponse restoreGroup(Api api, String group) throws IOException {
+        return api.post("/cluster/restore-group", Map.of("group", group));
+    }
+
+    private void startNodes(String generation, Map<String, ?> properties) {
+        for (int node = 0; node < 3; node++) startNode(node, generation, properties);
+    }
+
+    private void startNode(int node, String generation, Map<String, ?> properties) {
+        nodes.put(
+                node,
+                Server.node(
+                        directory.resolve(generation + node),
+                        "127.0.0.1",
+                        ports.get(node),
+                        withStore(properties)));
+    }
+
+    private Server startCoordinator(String generation, Map<String, ?> properties) {
+        List<Map<String, ?>> groups =
+                List.of(
+                        Map.of("name", "sg0", "primary", uri(0)),
+                        Map.of("name", "sg1", "primary", uri(1), "replicas", List.of(uri(2))));
+        ClusterConfig cluster =
+                ClusterConfigFile.parse(
+                        directory.resolve("cluster.json"),
+                        Api.JSON.writeValueAsString(
+                                Map.of("bucket_count", 64, "shard_groups", groups)));
+        var settings =
+                new CoordinatorSettings(
+                        cluster,
+                        directory.resolve(generation + ".json"),
+                        ApiKeys.NONE,
+                        "coordinator",
+                        uri(3),
+                        Duration.ofSeconds(60),
+                        List.of(NodeAddress.parse(uri(1))),
+                        Server.TIMEOUT);
+        return Server.coordinator(
+                settings,
+                RequestBodies.merge(
+                        withStore(properties),
+                        Map.of(
+                                "server.port",
+                                ports.get(3),
+                                "server.address",
+                                "127.0.0.1",
+                                "lynse.health.interval",
+                                "500ms")));
+    }
+
+    private Map<String, Object> withStore(Map<String, ?> properties) {
+        return RequestBodies.merge(
+                Map.of(
+                        "lynse.store.directory",
+                        directory.resolve("store").toString(),
+                        "lynse.store.upload-interval",
+                        "200ms"),
+                properties);
+    }
+
+    private String uri(int index) {
+        return "http://127.0.0.1:" + ports.get(index);
+    }
+}

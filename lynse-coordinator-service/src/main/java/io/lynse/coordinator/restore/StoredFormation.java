@@ -1,0 +1,182 @@
+package io.lynse.coordinator.restore;
+
+import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.ConfigException;
+import io.lynse.coordinator.metadata.FirstImageSource;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.app.RestoreSettings;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.RestoredImage;
+import io.lynse.metadata.wire.ImageWire;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.ClusterSummary;
+import io.lynse.objectstore.layout.DeploymentKind;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredImage;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.restore.RestoreSources;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Decides from the object store how a new cluster starts: empty if the prefix is unused, or as a
+ * restore. No cluster forms while the store is unreachable. An existing cluster never calls this
+ * class.
+ */
+public final class StoredFormation implements FirstImageSource {
+    private static final Logger log = LoggerFactory.getLogger(StoredFormation.class);
+
+    private final ClusterConfig cluster;
+    private final @Nullable ObjectStore store;
+    private final RestoreSettings settings;
+
+    public StoredFormation(
+            ClusterConfig cluster, ConfiguredStore configured, RestoreSettings settings) {
+        this.cluster = cluster;
+        this.store = configured.store().orElse(null);
+        this.settings = settings;
+    }
+
+    @Override
+    public void verify() {
+        Optional<StoredBackup> _ = withStore(this::source);
+    }
+
+    @Override
+    public ClusterImage create(UUID raftGroup) {
+        ClusterImage fresh = cluster.firstImage(UUID.randomUUID().toString());
+        return withStore(
+                () -> source().map(state -> restored(raftGroup, fresh, state)).orElse(fresh));
+    }
+
+    /** Returns the state to restore, or empty if the cluster starts without data. */
+    private Optional<StoredBackup> source() {
+        if (store == null) {
+            if (settings.isRequested()) throw new ConfigException(RestoreSources.noStoreMessage());
+            return Optional.empty();
+        }
+        var sources = new RestoreSources(store);
+        if (!settings.isRequested()) {
+            List<ClusterSummary> current = new BucketReader(store).currentClusters();
+            if (current.isEmpty()) return Optional.empty();
+            throw new ConfigException(
+                    "refusing to form a new cluster: " + sources.usedPrefixMessage(current));
+        }
+        StoredBackup state = sources.select(settings.fromBackup(), Instant.now());
+        if (state.kind() == DeploymentKind.STANDALONE) {
+            throw new ConfigException(
+                    store.locate(BucketLayout.clusterPrefix(state.cluster()))
+                            + " has the data of a standalone node. Restore it on a node without a"
+                            + " cluster, then copy it with `lynse cluster adopt`");
+        }
+        return Optional.of(state);
+    }
+
+    private ClusterImage restored(UUID raftGroup, ClusterImage fresh, StoredBackup selected) {
+        ObjectStore objects = Objects.requireNonNull(store);
+        StoredImage stored = Objects.requireNonNull(selected.image());
+        ClusterImage source;
+        try {
+            source = ImageWire.fromBytes(stored.content());
+        } catch (IllegalArgumentException invalid) {
+            throw new ConfigException(
+                    "the object "
+                            + objects.locate(stored.key())
+                            + " is corrupt ("
+                            + invalid.getMessage()
+                            + "); restore a backup");
+        }
+        StoredBackup state =
+                new RestoreSources(objects).limitedToImage(selected, source.nextCollectionId());
+        var epochs = new HashMap<ShardGroupId, Epoch>();
+        state.manifests().stream()
+                .filter(manifest -> !manifest.lsn().equals(Lsn.NONE))
+                .forEach(manifest -> epochs.put(manifest.group(), manifest.epoch()));
+        ClusterImage image;
+        try {
+            image = RestoredImage.of(clusterId(raftGroup, stored, state), fresh, source, epochs);
+        } catch (IllegalArgumentException mismatch) {
+            throw new ConfigException(
+                    "cannot restore "
+                            + objects.locate(stored.key())
+                            + ": "
+                            + mismatch.getMessage());
+        }
+        var plan = new StoredRestorePlan(image.clusterId(), Instant.now(), state);
+        if (new BucketReader(objects).restorePlan(plan.cluster()).isEmpty())
+            objects.put(plan.key(), plan.encode());
+        source.groups().keySet().forEach(group -> warnOfGaps(group, state, source));
+        return image;
+    }
+
+    /**
+     * Derives the id from the owners and the plan. Coordinators that form concurrently therefore
+     * either agree on the plan, or store their plans under different keys.
+     */
+    private static String clusterId(UUID raftGroup, StoredImage image, StoredBackup state) {
+        String identity =
+                raftGroup
+                        + " "
+                        + image.key()
+                        + " "
+                        + state.manifests().stream().map(StoredManifest::key).toList();
+        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    private static void warnOfGaps(ShardGroupId group, StoredBackup state, ClusterImage source) {
+        StoredManifest manifest = state.manifest(group).orElse(null);
+        if (manifest == null) {
+            log.atWarn()
+                    .addKeyValue("group", group)
+                    .log("the object store has no checkpoint of this shard group; it starts empty");
+            return;
+        }
+        List<Long> unknown = RestoreSources.unknownCollections(manifest, source.nextCollectionId());
+        if (!unknown.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("group", group)
+                    .addKeyValue("collection_ids", unknown)
+                    .log(
+                            "collections that were created after the stored cluster image are not"
+                                    + " restored");
+        }
+    }
+
+    private static <T> T withStore(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (ObjectStoreException failed) {
+            if (failed.failure() != StoreFailure.UNAVAILABLE)
+                throw new ConfigException(String.valueOf(failed.getMessage()));
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "a new cluster forms only after it has checked the object store for"
+                                    + " existing data: "
+                                    + failed.getMessage(),
+                            Duration.ofSeconds(1)),
+                    failed);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.lynse.objectstore.restore;
+
+import io.lynse.objectstore.layout.BucketKey;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.ClusterSummary;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+
+import java.io.InputStream;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Rejects the uploads of a cluster to a prefix that belongs to an unrelated cluster. Two clusters
+ * never share a key, but a later restore could not decide between them.
+ *
+ * <p>A cluster may write if the prefix has no published data, if the cluster has already published
+ * there, or if it has a restore plan. The check costs a few listings, once per process.
+ */
+public final class GuardedObjectStore implements ObjectStore {
+    private final ObjectStore store;
+    private final Set<String> admitted = ConcurrentHashMap.newKeySet();
+
+    public GuardedObjectStore(ObjectStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public void put(String key, long bytes, ObjectContent content) {
+        BucketLayout.parse(key)
+                .filter(parsed -> !(parsed instanceof BucketKey.RestorePlanKey))
+                .ifPresent(parsed -> admit(parsed.cluster()));
+        store.put(key, bytes, content);
+    }
+
+    private void admit(String cluster) {
+        if (admitted.contains(cluster)) return;
+        var reader = new BucketReader(store);
+        List<ClusterSummary> published = reader.clusters();
+        if (!published.isEmpty()
+                && published.stream().noneMatch(each -> each.cluster().equals(cluster))
+                && reader.restorePlan(cluster).isEmpty()) {
+            throw new ObjectStoreException(
+                    StoreFailure.MISCONFIGURED,
+                    store.locate("")
+                            + " belongs to "
+                            + RestoreSources.describe(published)
+                            + ", but this node's data belongs to cluster "
+                            + cluster
+                            + ". Nothing was uploaded or overwritten. Choose another prefix with"
+                            + " storage.s3_prefix",
+                    null);
+        }
+        admitted.add(cluster);
+    }
+
+    @Override
+    public InputStream get(String key, long offset) {
+        return store.get(key, offset);
+    }
+
+    @Override
+    public List<ObjectInfo> list(String prefix) {
+        return store.list(prefix);
+    }
+
+    @Override
+    public List<String> listDirectories(String prefix) {
+        return store.listDirectories(prefix);
+    }
+
+    @Override
+    public void delete(String key) {
+        store.delete(key);
+    }
+
+    @Override
+    public String locate(String key) {
+        return store.locate(key);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,205 @@
+package io.lynse.objectstore.restore;
+
+import io.lynse.error.LynseException;
+import io.lynse.objectstore.layout.BucketKey.ManifestKey;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.ClusterSummary;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Finds the state that an empty node or cluster restores. All methods block. */
+public final class RestoreSources {
+    private static final int OLDER_MANIFESTS_MAX = 100;
+    private static final String COLLECTIONS = "collections/";
+
+    private final ObjectStore store;
+    private final BucketReader reader;
+
+    public RestoreSources(ObjectStore store) {
+        this.store = store;
+        this.reader = new BucketReader(store);
+    }
+
+    /** Returns the message for a restore flag on a node without an object store. */
+    public static String noStoreMessage() {
+        return "--restore-from-bucket and --restore-from-backup need an object store; set"
+                + " storage.s3_bucket (--storage-s3-bucket) or storage.object_store_dir"
+                + " (--storage-object-store-dir)";
+    }
+
+    /** Returns the message for empty nodes beside a prefix in which these clusters have data. */
+    public String usedPrefixMessage(List<ClusterSummary> clusters) {
+        return "the data directory is empty, but "
+                + store.locate("")
+                + " already has the data of "
+                + describe(clusters)
+                + ". To restore that data, start every node with `lynse server"
+                + " --restore-from-bucket` (or add the flag to `lynse serve`). To start without it,"
+                + " choose another prefix with storage.s3_prefix";
+    }
+
+    static String describe(List<ClusterSummary> clusters) {
+        return clusters.stream()
+                .map(
+                        each ->
+                                "cluster "
+                                        + each.cluster()
+                                        + " (last upload "
+                                        + each.lastUpload()
+                                        + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Returns the state to restore.
+     *
+     * @param backup empty for the newest state; otherwise {@code NAME}, {@code CLUSTER/NAME}, or
+     *     {@code CLUSTER/latest} for the newest state of one cluster
+     * @throws ObjectStoreException if the state does not exist, is ambiguous or cannot be read
+     */
+    public StoredBackup select(String backup, Instant now) {
+        if (backup.isEmpty()) return newest(now);
+        int slash = backup.indexOf('/');
+        String name = backup.substring(slash + 1);
+        try {
+            BucketLayout.requireBackupName(name);
+        } catch (LynseException invalid) {
+            throw refused("--restore-from-backup: " + invalid.error().message());
+        }
+        List<String> all = reader.clusterIds();
+        List<String> clusters =
+                all.stream()
+                        .filter(each -> slash < 0 || each.equals(backup.substring(0, slash)))
+                        .toList();
+        List<StoredBackup> found =
+                clusters.stream()
+                        .flatMap(
+                                cluster ->
+                                        reader
+                                                .backup(cluster, name)
+                                                .or(
+                                                        () ->
+                                                                slash >= 0
+                                                                                && name.equals(
+                                                                                        BucketReader
+                                                                                                .LATEST_STATE)
+                                                                        ? reader.latestState(
+                                                                                cluster, now)
+                                                                        : Optional.empty())
+                                                .stream())
+                        .toList();
+        if (found.size() == 1) return found.getFirst();
+        if (found.isEmpty()) {
+            List<String> names =
+                    all.stream()
+                            .flatMap(
+                                    cluster ->
+                                            reader.backupNames(cluster).stream()
+                                                    .map(each -> cluster + "/" + each))
+                            .toList();
+            throw refused(
+                    store.locate("")
+                            + " has no backup '"
+                            + backup
+                            + "'; its backups are "
+                            + names
+                            + ". Check the name, the bucket and the prefix");
+        }
+        throw refused(
+                "several clusters in "
+                        + store.locate("")
+                        + " have a backup '"
+                        + name
+                        + "'; pass one of "
+                        + found.stream().map(each -> each.cluster() + "/" + name).toList()
+                        + " to --restore-from-backup");
+    }
+
+    private StoredBackup newest(Instant now) {
+        List<ClusterSummary> current = reader.currentClusters();
+        if (current.size() > 1) {
+            throw refused(
+                    store.locate("")
+                            + " has the data of "
+                            + describe(current)
+                            + "; choose one with --restore-from-backup CLUSTER/latest");
+        }
+        return current.stream()
+                .findFirst()
+                .flatMap(only -> reader.latestState(only.cluster(), now))
+                .orElseThrow(
+                        () ->
+                                refused(
+                                        store.locate("")
+                                                + " has nothing to restore; check the bucket and"
+                                                + " the prefix, or remove --restore-from-bucket to"
+                                                + " start without data"));
+    }
+
+    /**
+     * Returns the state with manifests that its image can describe. A manifest can have a
+     * collection that was created after the image was stored. Such a collection has no routing
+     * table, so the group's newest manifest without it is used, if there is one.
+     *
+     * @param nextCollectionId the first collection id that the image has not allocated
+     */
+    public StoredBackup limitedToImage(StoredBackup state, long nextCollectionId) {
+        List<StoredManifest> manifests =
+                state.manifests().stream()
+                        .map(
+                                each ->
+                                        unknownCollections(each, nextCollectionId).isEmpty()
+                                                ? each
+                                                : older(each, nextCollectionId).orElse(each))
+                        .toList();
+        return new StoredBackup(
+                state.cluster(), state.name(), state.created(), state.image(), manifests);
+    }
+
+    private Optional<StoredManifest> older(StoredManifest newest, long nextCollectionId) {
+        return store
+                .list(BucketLayout.groupPrefix(newest.cluster(), newest.group()))
+                .reversed()
+                .stream()
+                .map(ObjectStore.ObjectInfo::key)
+                .filter(key -> key.compareTo(newest.key()) < 0)
+                .filter(key -> BucketLayout.parse(key).orElse(null) instanceof ManifestKey)
+                .limit(OLDER_MANIFESTS_MAX)
+                .map(reader::manifest)
+                .filter(each -> unknownCollections(each, nextCollectionId).isEmpty())
+                .findFirst();
+    }
+
+    /** Returns the ids from {@code nextCollectionId} up that have files in the manifest. */
+    public static List<Long> unknownCollections(StoredManifest manifest, long nextCollectionId) {
+        return manifest.files().stream()
+                .map(each -> each.file().path())
+                .filter(
+                        path ->
+                                path.matches(
+                                        COLLECTIONS
+                                                + "\\d{1,18}/.*")) // Log streams have a longer id.
+                .map(
+                        path ->
+                                Long.valueOf(
+                                        path.substring(
+                                                COLLECTIONS.length(),
+                                                path.indexOf('/', COLLECTIONS.length()))))
+                .filter(id -> id >= nextCollectionId)
+                .distinct()
+                .toList();
+    }
+
+    private static ObjectStoreException refused(String message) {
+        return new ObjectStoreException(StoreFailure.MISCONFIGURED, message, null);
+    }
+}

@@ -1,0 +1,28 @@
+package io.lynse.shard.snapshot;
+
+import io.lynse.storage.snapshot.SnapshotContents;
+import io.lynse.storage.snapshot.SnapshotReceiver;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.BooleanSupplier;
+
+/** Provides snapshots from the object store. */
+public interface StoredSnapshots {
+    /** The source of a node without an object store. */
+    StoredSnapshots NONE =
+            (_, _, _) -> {
+                throw new IllegalStateException(
+                        "this node has no object store; start it with the same storage settings as"
+                                + " the other nodes");
+            };
+
+    /**
+     * Fetches and verifies the snapshot that a manifest describes. Blocks.
+     *
+     * @return the snapshot's contents, or null if {@code cancelled} returned true
+     * @throws RuntimeException with a message for the operator
+     */
+    @Nullable SnapshotContents stage(
+            String manifestKey, SnapshotReceiver receiver, BooleanSupplier cancelled);
+}
