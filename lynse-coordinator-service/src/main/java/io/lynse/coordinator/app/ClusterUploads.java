@@ -33,7 +33,7 @@ final class ClusterUploads {
         for (ShardGroupImage group : image.groups().values()) {
             UploadReport report =
                     report(health, group.primary())
-                            .map(NodeReport::uploads)
+                            .map(primary -> primaryUploads(group, primary, location))
                             .orElse(UploadReport.inactive(location));
             groups.add(new GroupUploads(group.id().value(), report));
         }
@@ -42,6 +42,13 @@ final class ClusterUploads {
                         .filter(report -> !report.equals(UploadReport.inactive(location)))
                         .orElse(null);
         return new UploadSummary(location, groups, own);
+    }
+
+    private static UploadReport primaryUploads(
+            ShardGroupImage group, NodeReport primary, String location) {
+        UploadReport uploads = primary.uploads();
+        if (uploads != null) return uploads;
+        return new UploadReport(location, 1, 0, null, group.primary().uri() + " has no object store");
     }
 
     /** Returns the failing uploads, and the processes that lack the cluster's object store. */

@@ -132,9 +132,12 @@ final class UploadSource implements AutoCloseable {
     /** Waits for a running checkpoint, which must not overlap with closing the storage. */
     @Override
     public void close() {
-        closed = true;
         storageLock.lock();
-        storageLock.unlock();
+        try {
+            closed = true;
+        } finally {
+            storageLock.unlock();
+        }
     }
 
     private @Nullable Assignment assignment() {
