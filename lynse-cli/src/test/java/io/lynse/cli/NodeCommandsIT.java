@@ -92,6 +92,27 @@ class NodeCommandsIT {
     }
 
     @Test
+    void statusOfAStandaloneNodeShowsItsUploads() throws IOException {
+        server.close();
+        server = new StubCoordinator();
+        respondInTurn(
+                data(
+                        """
+                        {"status": "degraded", "index_count": 2, "pending_uploads": 3, "nodes": [{"id": "n1"}],
+                         "object_store": {"location": "s3://b/", "restore_point_age_seconds": 75, "last_error": "denied"}}
+                        """));
+        assertThat(run("status")).as("%s", err).isZero();
+        assertThat(out.toString().lines())
+                .containsExactly(
+                        "single node n1, degraded, indexes: 2",
+                        "",
+                        "object store s3://b/",
+                        "  pending uploads    3",
+                        "  restore point age  75 s",
+                        "  last error         denied");
+    }
+
+    @Test
     void drainWaitsUntilTheNodeHostsNothing() {
         server.on("/cluster/drain", _ -> Response.ok("{}"));
         respondInTurn(node("draining", 0, 1), node("draining", 0, 0));

@@ -48,7 +48,8 @@ final class ClusterUploads {
             ShardGroupImage group, NodeReport primary, String location) {
         UploadReport uploads = primary.uploads();
         if (uploads != null) return uploads;
-        return new UploadReport(location, 1, 0, null, group.primary().uri() + " has no object store");
+        return new UploadReport(
+                location, 1, 0, null, group.primary().uri() + " has no object store");
     }
 
     /** Returns the failing uploads, and the processes that lack the cluster's object store. */

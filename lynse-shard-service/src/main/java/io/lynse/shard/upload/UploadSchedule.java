@@ -93,7 +93,8 @@ final class UploadSchedule {
     UploadReport report(String location, int pendingBlocks, long nowNanos) {
         Duration age = null;
         if (uncoveredSinceNanos != null) {
-            age = Duration.ofMillis(1).plusNanos(nowNanos - uncoveredSinceNanos);
+            // Zero is reserved for a restore point that lacks nothing.
+            age = Duration.ofMillis(Math.max(1, (nowNanos - uncoveredSinceNanos) / 1_000_000));
         } else if (covered != null) {
             age = Duration.ZERO;
         }

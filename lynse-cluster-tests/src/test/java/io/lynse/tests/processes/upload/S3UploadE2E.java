@@ -138,7 +138,8 @@ class S3UploadE2E {
     private static long sum(EqualCluster cluster, String metric, String label) throws IOException {
         double total = 0;
         for (Node node : cluster.nodes()) {
-            for (String line : node.api().get("/metrics").orFail("metrics").text().lines().toList()) {
+            for (String line :
+                    node.api().get("/metrics").orFail("metrics").text().lines().toList()) {
                 if (line.startsWith(metric) && line.contains(label)) {
                     total += Double.parseDouble(line.substring(line.lastIndexOf(' ')));
                 }

@@ -1,0 +1,117 @@
+package io.lynse.coordinator.upload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.coordinator.lease.FixedLeadership;
+import io.lynse.coordinator.metadata.InMemoryAuthority;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.Durability;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.Deadline;
+import io.lynse.model.ElementType;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ObjectStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+class ImageUploaderIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final ShardGroupId GROUP = new ShardGroupId("sg0");
+    private static final ClusterImage INITIAL =
+            ClusterImage.initial(
+                    "one",
+                    8,
+                    Durability.DEFAULT,
+                    List.of(
+                            new ShardGroupImage(
+                                    GROUP,
+                                    new MemberImage("http://a:7638", null),
+                                    new Epoch(1),
+                                    1,
+                                    List.of())));
+
+    private final InMemoryAuthority authority = new InMemoryAuthority(INITIAL);
+    private final ObjectStore store;
+
+    ImageUploaderIT(@TempDir Path bucket) {
+        store = new DirectoryObjectStore(bucket);
+    }
+
+    @Test
+    void theLeaderStoresAChangeWithoutARequest() {
+        try (ImageUploader uploader = uploader(authority)) {
+            propose(new Command.CreateDatabase("shop"));
+            assertThat(uploader.report().orElseThrow().pendingUploads()).isOne();
+            uploader.start();
+            await().atMost(TIMEOUT)
+                    .until(() -> uploader.report().orElseThrow().pendingUploads() == 0);
+            assertThat(store.list("")).hasSize(1);
+        }
+    }
+
+    @Test
+    void neitherAMembershipChangeNorANewLeaderCausesAnUpload() {
+        long first = storeNow(authority);
+        propose(new Command.AddReplica(GROUP, "http://b:7638"));
+        assertThat(authority.image().metaEpoch()).isGreaterThan(first);
+        assertThat(storeNow(authority)).isEqualTo(first);
+        assertThat(store.list("")).hasSize(1);
+    }
+
+    @Test
+    void allocatedIdsAreAMinorChangeThatARequestStores() {
+        propose(new Command.CreateDatabase("shop"));
+        var spec = new CollectionSpec(2, ElementType.FLOAT32, "");
+        propose(new Command.DeclareCollection(new CollectionName("shop", "rows"), spec, null));
+        ClusterImage declared = authority.image();
+        storeNow(authority);
+        propose(new Command.AllocateIds(new CollectionId(1), 100, 0));
+        assertThat(ImageChange.between(INITIAL, declared)).isEqualTo(ImageChange.SCHEMA);
+        assertThat(ImageChange.between(declared, authority.image()))
+                .isEqualTo(ImageChange.ID_COUNTERS);
+        assertThat(storeNow(authority)).isEqualTo(authority.image().metaEpoch());
+    }
+
+    @Test
+    void metadataThatWasRolledBackIsReported() {
+        propose(new Command.CreateDatabase("shop"));
+        storeNow(authority);
+        assertThatThrownBy(() -> storeNow(new InMemoryAuthority(INITIAL)))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown ->
+                                assertThat(thrown.error()).isInstanceOf(LynseError.Conflict.class));
+        assertThat(store.list("")).hasSize(1);
+    }
+
+    private long storeNow(InMemoryAuthority source) {
+        try (ImageUploader uploader = uploader(source)) {
+            return uploader.storeNow(Deadline.after(TIMEOUT)).metaEpoch();
+        }
+    }
+
+    private ImageUploader uploader(InMemoryAuthority source) {
+        return new ImageUploader(ConfiguredStore.of(store), source, FixedLeadership.alone());
+    }
+
+    private void propose(Command command) {
+        authority.propose(command, Deadline.after(TIMEOUT));
+    }
+}
