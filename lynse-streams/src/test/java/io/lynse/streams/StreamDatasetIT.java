@@ -1,5 +1,7 @@
 package io.lynse.streams;
 
+import io.lynse.streams.remote.SegmentCache;
+
 import static io.lynse.streams.TestStreams.waitUntil;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,7 +123,7 @@ class StreamDatasetIT {
 
     @Test
     void manySingleEventBatchesFormFewChunks() {
-        var table = new StreamTable(new StreamDirectory(directory), null);
+        var table = new StreamTable(new StreamDirectory(directory), SegmentCache.withoutStore(), null);
         EventBatch batch =
                 EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
         for (int lsn = 1; lsn <= 100_000; lsn++) {
@@ -205,7 +207,7 @@ class StreamDatasetIT {
     void aStreamThatExpiredAheadIsDroppedOnlyByTheSameEntry() {
         EventBatch batch =
                 EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
-        try (var table = new StreamTable(new StreamDirectory(directory), null)) {
+        try (var table = new StreamTable(new StreamDirectory(directory), SegmentCache.withoutStore(), null)) {
             table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch)));
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 

@@ -1,5 +1,7 @@
 package io.lynse.streams;
 
+import io.lynse.wire.v1.SealBlocks;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
@@ -49,7 +51,12 @@ final class StreamModel {
             streams.values().removeIf(List::isEmpty);
             return ExpireBlocks.newBuilder().setArrivedBeforeMillis(before).build();
         }
-        long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
+        if (random.nextInt(20) == 0) {
+    long since = now - random.nextLong(30 * HOUR);
+    streams.values().forEach(blocks -> blocks.forEach(block -> block.sealed |= block.firstArrival <= since));
+    return SealBlocks.newBuilder().setOpenSinceMillis(since).build();
+}
+long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
         long bytesMax = random.nextInt(6) == 0 ? 300 : 100_000;
         for (List<ModelBlock> blocks : streams.values()) {
             for (ModelBlock block : blocks)

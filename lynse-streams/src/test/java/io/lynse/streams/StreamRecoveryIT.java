@@ -1,5 +1,12 @@
 package io.lynse.streams;
 
+import io.lynse.streams.remote.SegmentCache;
+import io.lynse.wire.v1.RecordRemoteBlock;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import org.junit.jupiter.api.BeforeEach;
+import io.lynse.storage.entry.ApplyResult;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,14 +38,27 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Random entries against a model, with restarts, power failures, copies and snapshots. Every
+ * Random entries against a model, with uploads, restarts, power failures, copies and snapshots. Every
  * acknowledged event must be present exactly once, with the same sequence number. Pass {@code
  * -Dseeds=N} for a longer run.
  */
 class StreamRecoveryIT {
     @TempDir Path temporary;
 
-    static LongStream seeds() {
+    private ObjectStore store;
+
+@BeforeEach
+void createStore(@TempDir Path root) { store = new DirectoryObjectStore(root); }
+
+/** Opens a replica whose cache holds only a few segments. */
+private TestStreams withStore(Path directory) { return withStore(directory, TestStreams.SMALL); }
+
+private TestStreams withStore(Path directory, StreamSettings settings) {
+    Path cache = temporary.resolve("cache-" + directory.getFileName());
+    return new TestStreams(directory, settings, new SegmentCache(store, cache, 8192));
+}
+
+static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("seeds", 2));
     }
 
@@ -47,8 +67,10 @@ class StreamRecoveryIT {
     void replicasWithDifferentFilesMatchTheModelAndEachOther(long seed) throws IOException {
         var random = new Random(seed);
         var model = new StreamModel(random);
-        try (var restarting = new TestStreams(temporary.resolve("a"), TestStreams.SMALL);
-                var buffering = new TestStreams(temporary.resolve("b"), TestStreams.LARGE)) {
+        try (var restarting = withStore(temporary.resolve("a"));
+                var buffering = withStore(temporary.resolve("b"), TestStreams.LARGE)) {
+// These entries are applied late and twice. The replicas upload competing copies.
+var uploaded = new ArrayList<RecordRemoteBlock>();
             for (int step = 0; step < 120; step++) {
                 MessageLite entry = model.next();
                 assertThat(restarting.submit(entry)).isEqualTo(buffering.submit(entry));
@@ -60,15 +82,25 @@ class StreamRecoveryIT {
                         model.verify(restarting);
                         assertThat(restarting.checksum()).isEqualTo(buffering.checksum());
                     }
-                    default -> {}
-                }
-            }
-            model.verify(buffering);
+                    case 7 -> uploaded.addAll(restarting.upload(store));
+case 8 -> uploaded.addAll(buffering.upload(store));
+case 9, 10 -> {
+    Collections.shuffle(uploaded, random);
+    for (RecordRemoteBlock remote : uploaded) {
+        assertThat(restarting.submit(remote)).isEqualTo(buffering.submit(remote)).isNotInstanceOf(ApplyResult.Rejected.class);
+    }
+    uploaded.removeIf(_ -> random.nextBoolean());
+}
+default -> {} } }
+assertThat(inventory(restarting)).isEqualTo(inventory(buffering));
+model.verify(buffering);
             restarting.stop();
             model.verify(restarting);
-            assertThat(restarting.files("manifest")).hasSize(1);
-        }
-    }
+            assertThat(restarting.files("manifest")).hasSize(1); } }
+
+private static StreamInventory inventory(TestStreams node) {
+    try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId())) { return StreamInventory.of(lease); }
+}
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
@@ -80,7 +112,7 @@ class StreamRecoveryIT {
         Path directory = InterceptingFileSystem.path(temporary.resolve("node"), disk);
         MessageLite unacknowledged = null;
         for (int start = 0; start < 10; start++) {
-            try (var node = new TestStreams(directory, TestStreams.SMALL)) {
+            try (var node = withStore(directory)) {
                 if (unacknowledged != null) node.submit(unacknowledged);
                 unacknowledged = null;
                 model.verify(node);
@@ -95,6 +127,7 @@ class StreamRecoveryIT {
                         node.submit(unacknowledged);
                         unacknowledged = null;
                         if (random.nextInt(5) == 0) node.pinCheckpoint();
+if (random.nextInt(5) == 0) node.upload(store).forEach(node::submit);
                     }
                 } catch (RuntimeException failure) {
                     if (!disk.isPoweredOff()) throw failure;
@@ -120,15 +153,17 @@ class StreamRecoveryIT {
         Path source = temporary.resolve("source");
         Path target = temporary.resolve("copy");
         var later = new ArrayList<MessageLite>();
-        try (var node = new TestStreams(source, TestStreams.SMALL)) {
+        try (var node = withStore(source)) {
             for (int step = 0; step < 30; step++) node.submit(model.next());
             node.pinCheckpoint();
             long pinnedLsn = node.replica().appliedLsn().value();
             List<Path> files = listWhileChanging(source);
             Collections.shuffle(files, random);
             for (Path file : files) {
-                later.add(model.next());
-                node.submit(later.getLast());
+                var entries = new ArrayList<MessageLite>(List.of(model.next()));
+if (random.nextInt(3) == 0) entries.addAll(node.upload(store));
+entries.forEach(node::submit);
+later.addAll(entries);
                 // A lease takes a checkpoint without replacing the pin.
                 if (random.nextInt(4) == 0)
                     node.replica().leaseSnapshot(node.replica().nodeId()).close();
@@ -136,7 +171,7 @@ class StreamRecoveryIT {
             }
             for (Path manifest : node.files("manifest_"))
                 copyIfExists(manifest, target.resolve(source.relativize(manifest)));
-            try (var copy = new TestStreams(target, TestStreams.SMALL)) {
+            try (var copy = withStore(target)) {
                 int contained = Math.toIntExact(copy.replica().appliedLsn().value() - pinnedLsn);
                 assertThat(contained).isNotNegative();
                 later.subList(contained, later.size()).forEach(copy::submit);
@@ -193,11 +228,11 @@ class StreamRecoveryIT {
     @MethodSource("seeds")
     void aSnapshotSurvivesLaterMergesAndExpiryOnItsSource(long seed) {
         var model = new StreamModel(new Random(seed));
-        try (var source = new TestStreams(temporary.resolve("source"), TestStreams.SMALL);
-                var receiver = new TestStreams(temporary.resolve("receiver"), TestStreams.SMALL)) {
+        try (var source = withStore(temporary.resolve("source"));
+                var receiver = withStore(temporary.resolve("receiver"))) {
             receiver.append("replaced", "old");
             receiver.pinCheckpoint();
-            for (int step = 0; step < 40; step++) source.submit(model.next());
+            for (int step = 0; step < 40; step++) { source.submit(model.next()); if (step == 30) source.upload(store).forEach(source::submit); }
             StateChecksum expected = source.checksum();
             try (SnapshotLease lease = source.replica().leaseSnapshot(receiver.replica().nodeId());
                     EventSnapshot outlivesTheData = receiver.dataset().snapshot()) {

@@ -1,5 +1,12 @@
 package io.lynse.streams;
 
+import io.lynse.streams.remote.SegmentCache;
+import io.lynse.wire.v1.RecordRemoteBlock;
+import io.lynse.wire.v1.SealBlocks;
+import io.lynse.objectstore.store.ObjectStore;
+import java.util.HashSet;
+import java.io.UncheckedIOException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -64,9 +71,11 @@ final class TestStreams implements AutoCloseable {
     private final Path directory;
     private @Nullable LocalReplica replica;
 
-    TestStreams(Path directory, StreamSettings settings) {
+    TestStreams(Path directory, StreamSettings settings) { this(directory, settings, SegmentCache.withoutStore()); }
+
+TestStreams(Path directory, StreamSettings settings, SegmentCache cache) {
         this.directory = directory;
-        resources = new StreamResources(settings);
+        resources = new StreamResources(settings, cache);
     }
 
     /** Returns the replica, and opens it if it is not open. */
@@ -128,7 +137,7 @@ final class TestStreams implements AutoCloseable {
 
     static ParsedEntry parse(MessageLite message) {
         EntryType type =
-                message instanceof AppendEvents ? EntryType.APPEND_EVENTS : EntryType.EXPIRE_BLOCKS;
+                switch (message) { case AppendEvents _ -> EntryType.APPEND_EVENTS; case RecordRemoteBlock _ -> EntryType.RECORD_REMOTE_BLOCK; case SealBlocks _ -> EntryType.SEAL_BLOCKS; default -> EntryType.EXPIRE_BLOCKS; };
         return StreamEntries.parse(type.getNumber(), 1, ByteBuffer.wrap(message.toByteArray()));
     }
 
@@ -153,7 +162,19 @@ final class TestStreams implements AutoCloseable {
         submit(ExpireBlocks.newBuilder().setArrivedBeforeMillis(beforeMillis).build());
     }
 
-    /** Takes a checkpoint and pins it. */
+    /** Uploads the blocks that are ready, and returns their entries without submitting them. */
+List<RecordRemoteBlock> upload(ObjectStore store) {
+    var entries = new ArrayList<RecordRemoteBlock>();
+    try {
+        for (BlockUpload upload : dataset().readyUploads()) {
+            RecordRemoteBlock entry = upload.run(store, id -> "blocks/" + Long.toHexString(id), new HashSet<>());
+            if (entry != null) entries.add(entry);
+        }
+    } catch (IOException failure) { throw new UncheckedIOException(failure); }
+    return entries;
+}
+
+/** Takes a checkpoint and pins it. */
     void pinCheckpoint() {
         replica().requireStore().pinCheckpoint();
     }
@@ -164,9 +185,7 @@ final class TestStreams implements AutoCloseable {
         chunks.sort(Comparator.comparingLong(EventChunk::firstSequence));
         var events = new ArrayList<String>();
         for (EventChunk chunk : chunks) {
-            ChunkReader reader = chunk.open();
-            for (int row = 0; row < chunk.size(); row++)
-                events.add(reader.sequence(row) + " " + reader.raw(row));
+            try (ChunkReader reader = chunk.open()) { for (int row = 0; row < chunk.size(); row++) events.add(reader.sequence(row) + " " + reader.raw(row)); }
         }
         return events;
     }

@@ -64,7 +64,7 @@ public final class EntryDecoder {
         return known == null
                 || known == EntryType.ENTRY_TYPE_UNSPECIFIED
                 || known == EntryType.APPEND_EVENTS
-                || known == EntryType.EXPIRE_BLOCKS
+                || known == EntryType.EXPIRE_BLOCKS || known == EntryType.RECORD_REMOTE_BLOCK || known == EntryType.SEAL_BLOCKS
                 || version != VERSION;
     }
 
@@ -153,7 +153,7 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
-            case APPEND_EVENTS, EXPIRE_BLOCKS ->
+            case APPEND_EVENTS, EXPIRE_BLOCKS, RECORD_REMOTE_BLOCK, SEAL_BLOCKS ->
                     throw new IllegalArgumentException("not an entry of a vector collection");
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("entry type is not set");

@@ -1,5 +1,7 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.ScanWait;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.query.budget.QueryBudget;
@@ -21,13 +23,16 @@ import java.util.function.Supplier;
 
 /**
  * The platform threads that read events. A task returns to the end of the queue after a short time
- * slice, so a long query delays a short one only briefly. Thread-safe.
+ * slice, so a long query delays a short one only briefly. While a thread waits for a download, the pool has an additional thread. Thread-safe.
  */
 final class ScanThreads implements AutoCloseable {
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final int threads;
+    private static final int ADDITIONAL_THREADS_MAX = 64;
+
+private final int threads;
     private final ThreadPoolExecutor pool;
+private int blockedThreads;
 
     /**
      * @param callersMax how many callers can be in this class at one time
@@ -84,7 +89,16 @@ final class ScanThreads implements AutoCloseable {
         return new LynseException(new LynseError.Unavailable(reason, Duration.ofSeconds(1)));
     }
 
-    private final class Job<T> {
+    private synchronized void addBlockedThreads(int count) {
+    blockedThreads += count;
+    int size = threads + Math.min(blockedThreads, ADDITIONAL_THREADS_MAX);
+    // The core size must never exceed the maximum.
+    if (count > 0) pool.setMaximumPoolSize(size);
+    pool.setCorePoolSize(size);
+    if (count < 0) pool.setMaximumPoolSize(size);
+}
+
+private final class Job<T> implements ScanWait.WaitingQuery {
         private final List<T> items;
         private final QueryBudget budget;
         private final CountDownLatch running;
@@ -97,9 +111,22 @@ final class ScanThreads implements AutoCloseable {
             running = new CountDownLatch(workers);
         }
 
-        void submit(Consumer<T> worker) {
+        @Override
+public void checkRunning() {
+    budget.checkDeadline();
+    // The job keeps its first failure, so this one is reported only on shutdown.
+    if (failure.get() != null || pool.isShutdown()) throw unavailable("the node is shutting down");
+}
+
+@Override
+public void onBlocked() { addBlockedThreads(1); }
+
+@Override
+public void onResumed() { addBlockedThreads(-1); }
+
+void submit(Consumer<T> worker) {
             try {
-                pool.execute(() -> runSlice(worker));
+                pool.execute(() -> ScanWait.run(this, () -> runSlice(worker)));
             } catch (RejectedExecutionException closed) {
                 failure.compareAndSet(null, unavailable("the node is shutting down"));
                 running.countDown();

@@ -1,5 +1,7 @@
 package io.lynse.query.execution;
 
+import io.lynse.query.source.ScanWait;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
@@ -128,17 +130,16 @@ public final class ShardQueryExecutor implements AutoCloseable {
                             RETRY_AFTER));
         }
         try (var budget = new QueryBudget(memory, deadline)) {
-            return switch (request) {
-                case ShardRequest.Aggregate aggregate ->
+            return ScanWait.call(budget::checkDeadline, () -> dispatch(request, snapshot, budget));
+} finally { admission.release(); } }
+
+private byte[] dispatch(ShardRequest request, EventSnapshot snapshot, QueryBudget budget) {
+return switch (request) { case ShardRequest.Aggregate aggregate ->
                         aggregate(aggregate.scope(), snapshot, budget);
                 case ShardRequest.Page page -> page(page, snapshot, budget);
                 case ShardRequest.Live live -> live(live, snapshot, budget);
                 case ShardRequest.Fields _ -> fields(snapshot, budget);
-                case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
-            };
-        } finally {
-            admission.release();
-        }
+                case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams()); };
     }
 
     /** The response has the number of scanned events, and then the group table. */
@@ -184,12 +185,12 @@ public final class ShardQueryExecutor implements AutoCloseable {
         EventChunk chunk = source.chunk();
         if (range.contains(chunk) && aggregator.tryAddUnread(source.stream(), chunk))
             return chunk.size();
-        ChunkReader reader = chunk.open();
+        try (ChunkReader reader = chunk.open()) {
         BitSet rows = range.rows(chunk, reader);
         int inRange = rows.cardinality();
         selection.filter(source.stream(), reader, rows);
         aggregator.add(source.stream(), chunk, reader, rows);
-        return inRange;
+        return inRange; }
     }
 
     private byte[] page(ShardRequest.Page page, EventSnapshot snapshot, QueryBudget budget) {
@@ -236,7 +237,7 @@ public final class ShardQueryExecutor implements AutoCloseable {
         threads.<StreamChunk>forEach(
                 EventRange.ALL.chunks(snapshot, _ -> true),
                 budget,
-                () -> source -> counts.addAll(source.chunk().open().fieldSummaries()));
+                () -> source -> { try (ChunkReader reader = source.chunk().open()) { counts.addAll(reader.fieldSummaries()); } });
         return counts.write(ShardResponse.success()).take();
     }
 

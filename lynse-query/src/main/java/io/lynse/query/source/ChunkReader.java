@@ -11,7 +11,7 @@ import java.util.Map;
  * only for what it uses. Rows are numbered from 0. Every method throws Unavailable if the data is
  * corrupt. Not thread-safe.
  */
-public interface ChunkReader {
+public interface ChunkReader extends AutoCloseable {
     /** Returns the time of each row. The caller must not modify the array. */
     long[] timesNanos();
 
@@ -49,4 +49,8 @@ public interface ChunkReader {
      * @param asciiText not empty, and without upper-case letters
      */
     void retainContaining(String asciiText, BitSet rows);
+
+/** Releases the chunk's segment, so that a cache can evict it. */
+@Override
+default void close() {}
 }

@@ -1,5 +1,8 @@
 package io.lynse.streams.block;
 
+import java.util.function.Predicate;
+import io.lynse.streams.remote.RemoteSegment;
+
 import com.dynatrace.hash4j.hashing.Hashing;
 
 import io.lynse.error.LynseError;
@@ -97,13 +100,11 @@ public final class StreamSnapshot implements EventSnapshot {
         for (EventBlock block : blocks) {
             buffered += block.buffer().events();
             rawBytes += block.rawBytes();
-            segments += block.segments().size();
+            
             minTime = Math.min(minTime, block.buffer().minTimeNanos());
             maxTime = Math.max(maxTime, block.buffer().maxTimeNanos());
             oldestArrival = Math.min(oldestArrival, block.lastArrivalMillis());
-            for (StoredSegment segment : block.segments()) {
-                SegmentDescription file = segment.description();
-                stored += file.events();
+            for (SegmentDescription file : block.descriptions()) { segments++; stored += file.events();
                 storedBytes += file.bytes();
                 minTime = Math.min(minTime, file.minTimeNanos());
                 maxTime = Math.max(maxTime, file.maxTimeNanos());
@@ -125,15 +126,12 @@ public final class StreamSnapshot implements EventSnapshot {
     @Override
     public List<EventChunk> chunks(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
-        var chunks = new ArrayList<EventChunk>();
+        Predicate<SegmentDescription> inRange = file -> file.lastSequence() > afterSequence && file.maxTimeNanos() >= minTimeNanos && file.minTimeNanos() <= maxTimeNanos;
+var chunks = new ArrayList<EventChunk>();
+var remote = new ArrayList<RemoteSegment>();
         for (EventBlock block : blocksByStream.getOrDefault(stream, List.of())) {
-            for (StoredSegment segment : block.segments()) {
-                SegmentDescription file = segment.description();
-                if (file.lastSequence() <= afterSequence
-                        || file.maxTimeNanos() < minTimeNanos
-                        || file.minTimeNanos() > maxTimeNanos) {
-                    continue;
-                }
+            for (RemoteSegment segment : block.remote()) { if (inRange.test(segment.object().description())) remote.add(segment); }
+for (StoredSegment segment : block.segments()) { if (!inRange.test(segment.description())) continue;
                 String corruption = segment.corruption();
                 if (corruption != null) {
                     throw unavailable(
@@ -149,7 +147,8 @@ public final class StreamSnapshot implements EventSnapshot {
             }
             chunks.addAll(block.buffer().chunksAfter(afterSequence));
         }
-        chunks.removeIf(
+        chunks.addAll(0, RemoteSegment.chunks(remote));
+chunks.removeIf(
                 chunk ->
                         chunk.lastSequence() <= afterSequence
                                 || chunk.maxTimeNanos() < minTimeNanos
@@ -159,7 +158,7 @@ public final class StreamSnapshot implements EventSnapshot {
 
     /**
      * Returns a checksum of the stream names, the blocks and the events, which does not depend on
-     * flushes and merges. Reads no file. Returns null if a segment is known to be corrupt.
+     * flushes, merges and uploads. Reads no file. Returns null if a segment is known to be corrupt.
      */
     public @Nullable RowChecksum checksum() {
         long events = 0;
@@ -168,20 +167,12 @@ public final class StreamSnapshot implements EventSnapshot {
             var hash = Hashing.xxh3_64().hashStream().putString(stream.getKey());
             for (EventBlock block : stream.getValue()) {
                 if (block.corruption() != null) return null;
-                long eventHash = 0;
-                for (StoredSegment segment : block.segments()) {
-                    events += segment.description().events();
-                    eventHash += segment.description().eventHash();
-                }
-                events += block.buffer().events();
-                for (BatchChunk.Numbered each : block.buffer().batches()) {
-                    eventHash += EventHash.sum(each.firstSequence(), each.batch());
-                }
-                hash.putLong(block.firstSequence())
+                events += block.events();
+hash.putLong(block.firstSequence())
                         .putLong(block.firstArrivalMillis())
                         .putLong(block.lastArrivalMillis())
                         .putBoolean(block.sealed())
-                        .putLong(eventHash);
+                        .putLong(block.eventHash());
             }
             sum += hash.getAsLong();
         }

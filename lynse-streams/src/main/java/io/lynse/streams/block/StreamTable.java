@@ -1,5 +1,9 @@
 package io.lynse.streams.block;
 
+import io.lynse.streams.remote.RemoteSegment;
+import io.lynse.streams.remote.SegmentCache;
+import io.lynse.streams.segment.SegmentObject;
+
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.EventBatch;
@@ -27,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The applied state of all streams of a replica. The apply thread appends and expires events.
+ * The applied state of all streams of a replica. The apply thread appends and expires events, and makes blocks remote.
  * Flushes and merges change only where the events are stored. Thread-safe.
  *
  * <p>Each stream is an immutable list of immutable blocks, so a snapshot copies only the map.
@@ -39,7 +43,8 @@ public final class StreamTable implements AutoCloseable {
     /** The source of {@link EventSnapshot#version}, which must be unique in the process. */
     private static final AtomicLong VERSIONS = new AtomicLong();
 
-    private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
+    private final SegmentCache cache;
+private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private Lsn changed;
@@ -54,7 +59,7 @@ public final class StreamTable implements AutoCloseable {
     /**
      * @param manifest the last commit, or null if there is none
      */
-    public StreamTable(StreamDirectory directory, @Nullable StreamManifest manifest) {
+    public StreamTable(StreamDirectory directory, SegmentCache cache, @Nullable StreamManifest manifest) { this.cache = cache;
         changed = manifest == null ? Lsn.NONE : manifest.lsn();
         if (manifest == null) return;
         lastSequence = manifest.lastSequence();
@@ -62,7 +67,7 @@ public final class StreamTable implements AutoCloseable {
             streams.put(
                     stream.name(),
                     stream.blocks().stream()
-                            .map(block -> EventBlock.open(stream.name(), block, directory))
+                            .map(block -> EventBlock.open(stream.name(), block, directory, cache))
                             .toList());
         }
     }
@@ -114,20 +119,39 @@ public final class StreamTable implements AutoCloseable {
         return appended;
     }
 
-    private void sealBlocksOpenSince(long arrivalMillis) {
-        if (oldestOpenArrivalMillis > arrivalMillis) return;
+    /** Seals the open blocks whose first event arrived at or before the given time. */
+public synchronized void seal(Lsn lsn, long arrivalMillis) {
+    requireOpen();
+    if (sealBlocksOpenSince(arrivalMillis)) onEventsChanged(lsn);
+}
+
+/** Returns whether a block was sealed. */
+private boolean sealBlocksOpenSince(long arrivalMillis) { if (oldestOpenArrivalMillis > arrivalMillis) return false;
+boolean sealed = false;
         oldestOpenArrivalMillis = Long.MAX_VALUE;
         for (List<EventBlock> blocks : List.copyOf(streams.values())) {
             if (blocks.isEmpty() || blocks.getLast().sealed()) continue;
             EventBlock open = blocks.getLast();
             if (open.firstArrivalMillis() <= arrivalMillis) {
                 replace(open, open.seal());
+sealed = true;
             } else {
                 oldestOpenArrivalMillis =
-                        Math.min(oldestOpenArrivalMillis, open.firstArrivalMillis());
-            }
-        }
+                        Math.min(oldestOpenArrivalMillis, open.firstArrivalMillis()); } } return sealed; }
+
+/** Replaces the segments and the memtable of a local block by objects with the same events. */
+public void makeRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects) {
+    EventBlock local;
+    synchronized (this) {
+        requireOpen();
+        local = currentIfLocal(block); // a flush or a merge may have changed its segments
+        if (local == null) return;
+        replace(local, local.withRemote(objects, cache));
+        addBufferedBytes(-local.buffer().heapBytes());
+        onEventsChanged(lsn);
     }
+    local.segments().forEach(StoredSegment::release);
+}
 
     /**
      * Drops the matching blocks, and the streams that then have none.
@@ -178,6 +202,7 @@ public final class StreamTable implements AutoCloseable {
 
     private static Set<Long> release(List<EventBlock> expired) {
         expired.forEach(block -> block.segments().forEach(StoredSegment::release));
+expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
         return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
     }
 
@@ -187,9 +212,9 @@ public final class StreamTable implements AutoCloseable {
         revision++;
     }
 
-    /** Adds a flushed segment to its block, unless the block has expired. */
+    /** Adds a flushed segment to its block, unless the block has expired or is remote. */
     public synchronized void publishFlush(EventBlock block, StoredSegment segment) {
-        EventBlock current = current(block);
+        EventBlock current = currentIfLocal(block);
         if (current == null) return;
         segment.retain();
         EventBlock flushed = current.withFlushed(segment);
@@ -198,11 +223,11 @@ public final class StreamTable implements AutoCloseable {
     }
 
     /**
-     * Replaces the inputs of a merge, unless the block has expired. The caller retains the inputs.
+     * Replaces the inputs of a merge, unless the block has expired or is remote. The caller retains the inputs.
      */
     public synchronized void publishMerge(
             EventBlock block, List<StoredSegment> inputs, StoredSegment merged) {
-        EventBlock current = current(block);
+        EventBlock current = currentIfLocal(block);
         if (current == null) return;
         merged.retain();
         replace(current, current.withMerged(inputs, merged));
@@ -210,9 +235,11 @@ public final class StreamTable implements AutoCloseable {
         revision++;
     }
 
-    private @Nullable EventBlock current(EventBlock block) {
-        for (EventBlock each : streams.getOrDefault(block.stream(), List.of()).reversed()) {
-            if (each.firstSequence() == block.firstSequence()) return each;
+    private @Nullable EventBlock currentIfLocal(EventBlock block) { return findLocal(block.stream(), block.firstSequence()); }
+
+/** Returns a block without retaining its segments, or null if it has expired or is remote. */
+public synchronized @Nullable EventBlock findLocal(String stream, long firstSequence) {
+for (EventBlock each : streams.getOrDefault(stream, List.of()).reversed()) { if (each.firstSequence() == firstSequence) return each.isRemote() ? null : each;
         }
         return null;
     }

@@ -1,5 +1,7 @@
 package io.lynse.streams.commit;
 
+import io.lynse.streams.segment.SegmentObject;
+
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.streams.segment.SegmentDescription;
@@ -26,11 +28,12 @@ import java.util.zip.CRC32C;
  * <pre>
  * manifest = "LYNSESTM" version(int) generation lsn lastSequence [stream] crc32c(int)
  * stream   = name(length as a short, then ASCII) [block]
- * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment]
+ * block    = firstSequence firstArrivalMillis lastArrivalMillis sealed(byte) [segment] [object]
  * segment  = id {@link SegmentDescription}
+ * object   = key(length as a short, then modified UTF-8) {@link SegmentDescription}
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 1 has no object lists. It is written whenever no block is remote, so that older builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  */
@@ -39,12 +42,13 @@ public record StreamManifest(
 
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
-    public record ListedBlock(
+    /** A local block has only segments, and a remote block has only objects. */
+public record ListedBlock(
             long firstSequence,
             long firstArrivalMillis,
             long lastArrivalMillis,
             boolean sealed,
-            List<ListedSegment> segments) {}
+            List<ListedSegment> segments, List<SegmentObject> objects) {}
 
     /**
      * A segment file.
@@ -63,7 +67,8 @@ public record StreamManifest(
     }
 
     private static final byte[] MAGIC = "LYNSESTM".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 1;
+    private static final int VERSION_LOCAL = 1;
+private static final int VERSION_REMOTE = 2;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -77,7 +82,8 @@ public record StreamManifest(
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.write(MAGIC);
-        out.writeInt(VERSION);
+        boolean hasRemote = blocks().anyMatch(block -> !block.objects.isEmpty());
+out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
         out.writeLong(generation);
         out.writeLong(lsn.value());
         out.writeLong(lastSequence);
@@ -85,13 +91,13 @@ public record StreamManifest(
         for (ListedStream stream : streams) {
             out.writeUTF(stream.name);
             out.writeInt(stream.blocks.size());
-            for (ListedBlock block : stream.blocks) write(block, out);
+            for (ListedBlock block : stream.blocks) write(block, hasRemote, out);
         }
         out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
         return bytes.toByteArray();
     }
 
-    private static void write(ListedBlock block, DataOutputStream out) throws IOException {
+    private static void write(ListedBlock block, boolean withObjects, DataOutputStream out) throws IOException {
         out.writeLong(block.firstSequence);
         out.writeLong(block.firstArrivalMillis);
         out.writeLong(block.lastArrivalMillis);
@@ -99,8 +105,10 @@ public record StreamManifest(
         out.writeInt(block.segments.size());
         for (ListedSegment segment : block.segments) {
             out.writeLong(segment.id);
-            segment.description.writeTo(out);
-        }
+            segment.description.writeTo(out); }
+if (!withObjects) return;
+out.writeInt(block.objects.size());
+for (SegmentObject object : block.objects) { out.writeUTF(object.key()); object.description().writeTo(out); }
     }
 
     /**
@@ -118,15 +126,13 @@ public record StreamManifest(
                 new DataInputStream(
                         new ByteArrayInputStream(bytes, MAGIC.length, end - MAGIC.length));
         int version = in.readInt();
-        if (version != VERSION) {
+        if (version != VERSION_LOCAL && version != VERSION_REMOTE) {
             throw new StorageOpenException(
                     "the manifest "
                             + file
                             + " has format version "
                             + version
-                            + ", but this build supports version "
-                            + VERSION
-                            + "; run a newer version of Lynse");
+                            + ", but this build supports versions up to " + VERSION_REMOTE + "; run a newer version of Lynse");
         }
         long generation = in.readLong();
         var lsn = new Lsn(in.readLong());
@@ -135,13 +141,13 @@ public record StreamManifest(
         for (int remaining = in.readInt(); remaining > 0; remaining--) {
             String name = in.readUTF();
             var blocks = new ArrayList<ListedBlock>();
-            for (int count = in.readInt(); count > 0; count--) blocks.add(readBlock(in));
+            for (int count = in.readInt(); count > 0; count--) blocks.add(readBlock(in, version == VERSION_REMOTE));
             streams.add(new ListedStream(name, blocks));
         }
         return new StreamManifest(generation, lsn, lastSequence, streams);
     }
 
-    private static ListedBlock readBlock(DataInputStream in) throws IOException {
+    private static ListedBlock readBlock(DataInputStream in, boolean withObjects) throws IOException {
         long firstSequence = in.readLong();
         long firstArrivalMillis = in.readLong();
         long lastArrivalMillis = in.readLong();
@@ -150,8 +156,9 @@ public record StreamManifest(
         for (int count = in.readInt(); count > 0; count--) {
             segments.add(new ListedSegment(in.readLong(), SegmentDescription.readFrom(in)));
         }
-        return new ListedBlock(
-                firstSequence, firstArrivalMillis, lastArrivalMillis, sealed, segments);
+        var objects = new ArrayList<SegmentObject>();
+for (int count = withObjects ? in.readInt() : 0; count > 0; count--) { objects.add(new SegmentObject(in.readUTF(), SegmentDescription.readFrom(in))); }
+return new ListedBlock(firstSequence, firstArrivalMillis, lastArrivalMillis, sealed, segments, objects);
     }
 
     private static int checksum(byte[] bytes, int length) {

@@ -1,5 +1,7 @@
 package io.lynse.streams.flush;
 
+import org.jspecify.annotations.Nullable;
+
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
@@ -54,14 +56,19 @@ public final class StreamMerger implements AutoCloseable {
         if (requested.compareAndSet(false, true)) tasks.execute(this::mergeNext);
     }
 
-    private void mergeNext() {
+    /** Returns whether the block has no merge ahead. No merge runs while the disk is full. */
+public boolean isDone(EventBlock block) { return paused.getAsBoolean() || choose(block) == null; }
+
+private @Nullable MergeChoice choose(EventBlock block) {
+long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
+return MergeChoice.choose(sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
+}
+
+private void mergeNext() {
         requested.set(false);
         if (paused.getAsBoolean()) return;
         for (EventBlock block : table.blocks()) {
-            long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
-            MergeChoice choice =
-                    MergeChoice.choose(
-                            sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
+            MergeChoice choice = choose(block);
             if (choice == null) continue;
             if (merge(block, block.segments().subList(choice.from(), choice.to()))) request();
             return;
@@ -80,7 +87,7 @@ public final class StreamMerger implements AutoCloseable {
     private boolean merge(EventBlock block, List<StoredSegment> inputs) {
         List<StoredSegment> retained = inputs.stream().filter(StoredSegment::retain).toList();
         try {
-            if (retained.size() < inputs.size()) return true; // the block has expired
+            if (retained.size() < inputs.size()) return true; // expired or remote
             StoredSegment merged =
                     output.write(
                             writer -> {

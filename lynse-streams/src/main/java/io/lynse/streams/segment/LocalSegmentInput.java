@@ -21,7 +21,7 @@ import java.util.SequencedSet;
  * the process has too many open segment files. In both cases the read opens the file again. The
  * file must therefore keep its path until this input is closed.
  */
-final class LocalSegmentInput implements SegmentInput {
+public final class LocalSegmentInput implements SegmentInput {
     static final int OPEN_CHANNELS_MAX = 512;
 
     /** The JDK caches a direct buffer per thread that is as large as the thread's largest I/O. */
@@ -40,7 +40,7 @@ final class LocalSegmentInput implements SegmentInput {
     private @Nullable FileChannel channel;
     private boolean closed;
 
-    LocalSegmentInput(Path path) {
+    public LocalSegmentInput(Path path) {
         this.path = path;
     }
 

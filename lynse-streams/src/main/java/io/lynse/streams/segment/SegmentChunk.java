@@ -32,6 +32,6 @@ record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry) implements 
 
     @Override
     public ChunkReader open() {
-        return new SegmentChunkReader(this);
+        return new SegmentChunkReader(this, () -> {});
     }
 }

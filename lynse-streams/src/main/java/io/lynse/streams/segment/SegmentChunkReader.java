@@ -18,13 +18,14 @@ import java.util.Map;
 final class SegmentChunkReader implements ChunkReader {
     private final SegmentChunk chunk;
     private final SegmentFile file;
+private final Runnable onClose;
     private final ByteSink line = new ByteSink();
     private @Nullable ChunkDecoder decoder;
     private long @Nullable [] times;
     private long @Nullable [] sequences;
+private boolean closed;
 
-    SegmentChunkReader(SegmentChunk chunk) {
-        this.chunk = chunk;
+    SegmentChunkReader(SegmentChunk chunk, Runnable onClose) { this.chunk = chunk; this.onClose = onClose;
         file = chunk.file();
     }
 
@@ -108,7 +109,10 @@ final class SegmentChunkReader implements ChunkReader {
         else rows.and(file.readForQuery(() -> column.rowsPossiblyEqual(texts)));
     }
 
-    private static byte[] lowerCase(String asciiText) {
+    @Override
+public void close() { if (closed) return; closed = true; onClose.run(); }
+
+private static byte[] lowerCase(String asciiText) {
         byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
         AsciiSearch.toLowerCase(text);
         return text;

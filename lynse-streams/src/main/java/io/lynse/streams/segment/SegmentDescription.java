@@ -27,6 +27,8 @@ public record SegmentDescription(
         long lastSequence,
         long eventHash) {
 
+public static final int ENCODED_BYTES = 72;
+
     static SegmentDescription of(long bytes, int crc32, List<ChunkEntry> chunks) {
         return new SegmentDescription(
                 bytes,

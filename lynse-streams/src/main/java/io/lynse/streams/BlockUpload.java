@@ -1,0 +1,80 @@
+package io.lynse.streams;
+
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+import io.lynse.streams.block.EventBlock;
+import io.lynse.streams.block.StoredSegment;
+import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.segment.CorruptSegmentException;
+import io.lynse.streams.segment.SegmentObject;
+import io.lynse.wire.v1.RecordRemoteBlock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/** A sealed block whose flushes and merges are done. It retains no file until it runs. */
+public final class BlockUpload {
+    private final StreamDirectory directory;
+    private final EventBlock block;
+
+    BlockUpload(StreamDirectory directory, EventBlock block) {
+        this.directory = directory;
+        this.block = block;
+    }
+
+    public String stream() {
+        return block.stream();
+    }
+
+    public long firstSequence() {
+        return block.firstSequence();
+    }
+
+    /**
+     * Verifies and uploads the segments. Blocks.
+     *
+     * @param keyOf returns the key for a segment id. An id always refers to the same bytes.
+     * @param stored the keys that earlier attempts have uploaded; this method adds to it
+     * @return the entry that makes the block remote, or null if the block has changed or a segment
+     *     is corrupt
+     * @throws ObjectStoreException if the store fails
+     */
+    public @Nullable RecordRemoteBlock run(
+            ObjectStore store, LongFunction<String> keyOf, Set<String> stored) throws IOException {
+        List<StoredSegment> retained =
+                block.segments().stream().filter(StoredSegment::retain).toList();
+        try {
+            if (retained.size() < block.segments().size()) return null;
+            var objects = new ArrayList<SegmentObject>();
+            for (StoredSegment segment : retained) {
+                String key = keyOf.apply(segment.listed().id());
+                if (!stored.contains(key)) put(store, key, segment);
+                stored.add(key);
+                objects.add(new SegmentObject(key, segment.description()));
+            }
+            return StreamEntries.encode(
+                    new StreamOperation.RecordRemote(stream(), firstSequence(), objects));
+        } catch (CorruptSegmentException corrupt) {
+            return null; // the replica reports the segment, and is rebuilt
+        } finally {
+            retained.forEach(StoredSegment::release);
+        }
+    }
+
+    private void put(ObjectStore store, String key, StoredSegment segment) throws IOException {
+        segment.file().verify(_ -> {});
+        Path file = directory.resolve(segment.listed().fileName());
+        store.put(
+                key,
+                segment.description().bytes(),
+                offset -> Channels.newInputStream(FileChannel.open(file).position(offset)));
+    }
+}
