@@ -11,8 +11,5 @@ public final class FormatLevel {
     /** Vector collections and log streams. */
     public static final int STREAMS = 1;
 
-/** Also log blocks in an object store. Only a member that has a store reports this level. */
-public static final int REMOTE_BLOCKS = 2;
-
     private FormatLevel() {}
 }

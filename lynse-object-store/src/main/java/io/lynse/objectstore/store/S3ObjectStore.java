@@ -224,16 +224,23 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
-    public InputStream get(String key, long offset) {
+    public InputStream get(String key, long offset) { return getRange(key, offset, ""); }
+
+@Override
+public InputStream get(String key, long offset, long bytes) {
+if (bytes < 1) throw new IllegalArgumentException("empty range: " + bytes);
+return getRange(key, offset, Long.toString(offset + bytes - 1)); }
+
+private InputStream getRange(String key, long offset, String lastByte) {
         if (offset < 0) throw new IllegalArgumentException("negative offset: " + offset);
         return new ResumingDownload(
-                locate(key), offset, from -> call("read", key, () -> download(key, from)));
+                locate(key), offset, from -> call("read", key, () -> download(key, from, lastByte)));
     }
 
-    private ResumingDownload.DownloadBody download(String key, long offset) {
+    private ResumingDownload.DownloadBody download(String key, long offset, String lastByte) {
         GetObjectRequest.Builder request =
                 GetObjectRequest.builder().bucket(settings.bucket()).key(fullKey(key));
-        if (offset > 0) request.range("bytes=" + offset + "-");
+        if (offset > 0 || !lastByte.isEmpty()) request.range("bytes=" + offset + "-" + lastByte);
         try {
             ResponseInputStream<GetObjectResponse> in = client.getObject(request.build());
             long bytes = Objects.requireNonNullElse(in.response().contentLength(), 0L);

@@ -1,5 +1,7 @@
 package io.lynse.shard.app;
 
+import io.lynse.objectstore.store.ConfiguredStore;
+
 import io.lynse.engine.EngineResources;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.shard.stream.StreamServices;
@@ -14,11 +16,11 @@ import io.lynse.storage.resource.RateLimiter;
 record NodeResources(EngineResources engines, StreamServices streams, RateLimiter snapshotRate)
         implements AutoCloseable {
 
-    static NodeResources create(ShardSettings settings, LogApiSettings logs) {
+    static NodeResources create(ShardSettings settings, LogApiSettings logs, ConfiguredStore store) {
         var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         return new NodeResources(
                 new EngineResources(settings.engine()),
-                new StreamServices(ShardSettings.streamOptions(logs)),
+                new StreamServices(ShardSettings.streamOptions(logs), store, settings.dataDir()),
                 snapshotRate);
     }
 

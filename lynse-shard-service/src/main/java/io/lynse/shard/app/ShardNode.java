@@ -95,8 +95,7 @@ public class ShardNode {
     private static final String METADATA = "metadata";
 
     @Bean
-    NodeResources nodeResources(ShardSettings settings, LogApiSettings logs) {
-        return NodeResources.create(settings, logs);
+    NodeResources nodeResources(ShardSettings settings, LogApiSettings logs, ConfiguredStore store) { return NodeResources.create(settings, logs, store);
     }
 
     @Bean

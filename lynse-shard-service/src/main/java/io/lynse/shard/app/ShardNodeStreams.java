@@ -1,5 +1,10 @@
 package io.lynse.shard.app;
 
+import io.lynse.shard.upload.BlockUploader;
+import io.lynse.shard.upload.UploadResources;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.grpc.GrpcPeers;
+
 import io.lynse.engine.Engine;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.shards.RetentionLoop;
@@ -30,7 +35,11 @@ class ShardNodeStreams {
                 engine, membership, streams, logs.flushThreshold().toBytes());
     }
 
-    @Bean(initMethod = "start")
+    @Bean
+BlockUploader blockUploader(UploadResources resources, Engine engine, NodeMembership membership, MemberDriver member, CheckpointUploader checkpoints, GrpcPeers peers) {
+return BlockUploader.start(resources, engine, membership, member, checkpoints, peers); }
+
+@Bean(initMethod = "start")
     RetentionLoop retentionLoop(StandaloneLogBackend backend, LogApiSettings logs) {
         return new RetentionLoop(
                 backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);

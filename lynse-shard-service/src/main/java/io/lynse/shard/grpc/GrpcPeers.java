@@ -1,5 +1,13 @@
 package io.lynse.shard.grpc;
 
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import io.grpc.StatusRuntimeException;
+import io.lynse.wire.v1.ShardGrpc;
+import io.lynse.wire.v1.CheckStoreRequest;
+import io.lynse.shard.upload.StoreCheck;
+
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -19,8 +27,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** Calls the {@code Replication} service of other members, with one channel per address. */
-public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
+/** Calls the other members of a group, with one channel per address. */
+public final class GrpcPeers implements ReplicationPeers, StoreCheck, AutoCloseable {
+
+private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -58,8 +68,17 @@ public final class GrpcPeers implements ReplicationPeers, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+public Optional<String> check(String memberUri, String key) {
+    ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(memberUri), connect);
+    try {
+        return Optional.of(ShardGrpc.newBlockingStub(NodeChannels.toMember(channel, memberUri)).withDeadlineAfter(CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .checkStore(CheckStoreRequest.newBuilder().setKey(key).build()).getProblem());
+    } catch (StatusRuntimeException failed) {
+        return failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED ? Optional.of("its version does not support them; upgrade it") : Optional.empty();
+    }
+}
+
+@Override public void close() { channels.values().forEach(ManagedChannel::shutdownNow);
     }
 
     private static final class Call

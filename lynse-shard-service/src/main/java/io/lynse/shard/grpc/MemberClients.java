@@ -1,5 +1,7 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.shard.upload.StoreCheck;
+
 import io.grpc.ManagedChannel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.replica.GroupMetadata;
@@ -29,7 +31,9 @@ public final class MemberClients implements AutoCloseable {
         return peers;
     }
 
-    public GroupMetadata metadata() {
+    public StoreCheck storeCheck() { return peers; }
+
+public GroupMetadata metadata() {
         return metadata;
     }
 

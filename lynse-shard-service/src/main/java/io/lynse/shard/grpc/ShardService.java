@@ -1,5 +1,8 @@
 package io.lynse.shard.grpc;
 
+import io.lynse.wire.v1.CheckStoreRequest;
+import io.lynse.wire.v1.CheckStoreReply;
+
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
@@ -350,7 +353,12 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         Replies.respond(Replies.toleratingCancel(reply), () -> uploadReply(request));
     }
 
-    private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {
+    @Override
+public void checkStore(CheckStoreRequest request, StreamObserver<CheckStoreReply> reply) {
+Replies.respond(Replies.toleratingCancel(reply), () -> CheckStoreReply.newBuilder().setProblem(streams == null ? "it does not store log streams" : streams.checkStore(request.getKey())).build());
+}
+
+private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {
         if (uploader == null) throw CheckpointUploader.noStore();
         // A strong read rejects a deposed primary, which could lack acknowledged writes.
         member.read(Fences.fence(request.getFence()), Consistency.STRONG, Deadlines.current());

@@ -51,7 +51,7 @@ final class MemberResources implements AutoCloseable {
         this.settings = settings;
         this.snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         this.engines = new EngineResources(settings.engine().apply(dataDir));
-        this.streams = new StreamServices(settings.streams());
+        this.streams = new StreamServices(settings.streams(), settings.store(), dataDir);
         this.uploads = new UploadResources(settings.store());
         this.clients = new MemberClients(credentials);
         this.memoryFactory = memoryFactory;

@@ -1,5 +1,7 @@
 package io.lynse.shard.host;
 
+import io.lynse.shard.upload.BlockUploader;
+
 import io.lynse.engine.Engine;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
@@ -25,6 +27,7 @@ record OpenMember(
         Engine engine,
         MemberDriver driver,
         CheckpointUploader uploader,
+BlockUploader blocks,
         MemberEndpoint endpoint,
         MemberMetrics metrics) {
 
@@ -89,7 +92,8 @@ record OpenMember(
                             uploader,
                             endpoint::staleCalls,
                             HostMetrics.tags(name));
-            return new OpenMember(name, engine, driver, uploader, endpoint, metrics);
+            var blocks = BlockUploader.start(shared.uploads, engine, membership, driver, uploader, shared.clients.storeCheck());
+return new OpenMember(name, engine, driver, uploader, blocks, endpoint, metrics);
         } catch (IOException | RuntimeException | Error failure) {
             engine.close();
             throw failure;
@@ -101,8 +105,7 @@ record OpenMember(
         try (engine;
                 endpoint) {
             // Closing the driver completes the writes and reads that wait for other members.
-            try (driver;
-                    uploader) {
+            try (driver; uploader; blocks) {
                 endpoint.stop(CALL_GRACE_PERIOD);
             }
             while (!endpoint.awaitIdle(Deadline.after(WARNING_INTERVAL))) {

@@ -1,5 +1,11 @@
 package io.lynse.shard.stream;
 
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.streams.remote.SegmentCache;
+
 import io.lynse.engine.Engine;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
@@ -22,11 +28,16 @@ public final class StreamServices implements AutoCloseable {
         public static final Options DEFAULT = new Options(Compression.LZ4, 64 << 20);
     }
 
-    private final StreamResources resources;
+    private static final String CACHE_DIRECTORY = "segment-cache";
+
+private final @Nullable ObjectStore store;
+private final StreamResources resources;
     private final ShardQueryExecutor executor;
 
-    public StreamServices(Options options) {
-        resources = new StreamResources(StreamSettings.defaults(options.compression()));
+    /** Does no I/O, because the data directory may not be locked yet. */
+public StreamServices(Options options, ConfiguredStore configured, Path dataDirectory) {
+store = configured.store().orElse(null);
+resources = new StreamResources(StreamSettings.defaults(options.compression()), new SegmentCache(store, dataDirectory.resolve(CACHE_DIRECTORY), configured.cacheBytes()));
         executor = new ShardQueryExecutor(ShardQuerySettings.defaults(options.cacheBytesMax()));
     }
 
@@ -37,7 +48,7 @@ public final class StreamServices implements AutoCloseable {
 
     /** Returns the streams of an engine that was opened with {@link #format}. */
     public ReplicaStreams streamsOf(Engine engine) {
-        return new ReplicaStreams(engine, executor);
+        return new ReplicaStreams(engine, executor, store);
     }
 
     public StreamCounters storageCounters() {
@@ -48,7 +59,9 @@ public final class StreamServices implements AutoCloseable {
         return resources.memtableBytes();
     }
 
-    public ShardQueryStats queryStats() {
+    public SegmentCache.CacheStats cacheStats() { return resources.cacheStats(); }
+
+public ShardQueryStats queryStats() {
         return executor.stats();
     }
 

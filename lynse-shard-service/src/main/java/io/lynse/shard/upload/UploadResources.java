@@ -6,6 +6,7 @@ import io.lynse.storage.resource.TaskPool;
 /** The object store and the upload threads that all members of a process share. */
 public final class UploadResources implements AutoCloseable {
     private static final int UPLOAD_THREADS = 3;
+private static final int BLOCK_UPLOAD_THREADS = 2;
 
     final ConfiguredStore store;
 
@@ -13,6 +14,9 @@ public final class UploadResources implements AutoCloseable {
     final TaskPool timer = TaskPool.fixed("lynse-upload-timer", 1);
 
     final TaskPool uploads = TaskPool.fixed("lynse-upload", UPLOAD_THREADS);
+
+/** A separate pool, so that a backlog of log blocks does not delay checkpoints. */
+final TaskPool blockUploads = TaskPool.fixed("lynse-block-upload", BLOCK_UPLOAD_THREADS);
 
     /** Creates the resources. Without a store, no thread is ever started. */
     public UploadResources(ConfiguredStore store) {
@@ -24,5 +28,6 @@ public final class UploadResources implements AutoCloseable {
     public void close() {
         timer.close();
         uploads.close();
+blockUploads.close();
     }
 }

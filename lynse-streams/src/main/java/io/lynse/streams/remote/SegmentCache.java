@@ -93,13 +93,12 @@ public final class SegmentCache implements AutoCloseable {
         downloads = new SegmentDownloads(store);
         this.directory = directory;
         this.bytesMax = store == null ? 0 : bytesMax;
+cleaned = store == null;
     }
 
     /** Returns the cache of a process that has no object store. It never accesses the disk. */
     public static SegmentCache withoutStore() {
-        var cache = new SegmentCache(null, Path.of(""), 0);
-        cache.cleaned = true;
-        return cache;
+        return new SegmentCache(null, Path.of(""), 0);
     }
 
     /**

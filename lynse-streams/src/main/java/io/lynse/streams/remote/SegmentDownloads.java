@@ -40,7 +40,7 @@ final class SegmentDownloads {
 
     /** Reads a range. The caller verifies the checksums of the frames in it. */
     ObjectRange read(SegmentObject object, long offset, int bytes) {
-        try (InputStream in = open(object, offset)) {
+        try (InputStream in = requireStore(object).get(object.key(), offset, bytes)) {
             byte[] range = in.readNBytes(bytes);
             downloadedBytes.add(range.length);
             if (range.length < bytes) throw corrupt(object, "it is truncated");
@@ -66,7 +66,7 @@ final class SegmentDownloads {
     private void copy(SegmentObject object, OutputStream out) {
         var crc = new CRC32();
         var buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = open(object, 0)) {
+        try (InputStream in = requireStore(object).get(object.key(), 0)) {
             for (long remaining = object.description().bytes(); remaining > 0; ) {
                 int count = in.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length));
                 if (count == 0) throw corrupt(object, "it is truncated");
@@ -92,7 +92,7 @@ final class SegmentDownloads {
         }
     }
 
-    private InputStream open(SegmentObject object, long offset) {
+    private ObjectStore requireStore(SegmentObject object) {
         if (store == null) {
             throw unavailable(
                     "the log segment "
@@ -101,7 +101,7 @@ final class SegmentDownloads {
                             + " store that the segment was uploaded to, and restart the node",
                     null);
         }
-        return store.get(object.key(), offset);
+        return store;
     }
 
     private String locate(SegmentObject object) {
