@@ -42,7 +42,8 @@ public final class BlockUpload {
      * Verifies and uploads the segments. Blocks.
      *
      * @param keyOf returns the key for a segment id. An id always refers to the same bytes.
-     * @param stored the keys that earlier attempts have uploaded. This method adds to it, and removes the keys of other blocks.
+     * @param stored the keys that earlier attempts have uploaded. This method adds to it, and
+     *     removes the keys of other blocks.
      * @return the entry that makes the block remote, or null if the block has changed or a segment
      *     is corrupt
      * @throws ObjectStoreException if the store fails
@@ -53,8 +54,9 @@ public final class BlockUpload {
                 block.segments().stream().filter(StoredSegment::retain).toList();
         try {
             if (retained.size() < block.segments().size()) return null;
-            stored.retainAll(retained.stream().map(each -> keyOf.apply(each.listed().id())).toList());
-var objects = new ArrayList<SegmentObject>();
+            stored.retainAll(
+                    retained.stream().map(each -> keyOf.apply(each.listed().id())).toList());
+            var objects = new ArrayList<SegmentObject>();
             for (StoredSegment segment : retained) {
                 String key = keyOf.apply(segment.listed().id());
                 if (!stored.contains(key)) put(store, key, segment);

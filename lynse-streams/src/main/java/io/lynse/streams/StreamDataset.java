@@ -1,7 +1,5 @@
 package io.lynse.streams;
 
-import java.util.ArrayList;
-
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -37,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +82,9 @@ public final class StreamDataset implements Dataset, EventSource {
         counters = resources.counters();
         collection = catalog.collection();
         generationAtOpen = catalog.generationMin();
-        table = new StreamTable(directory, resources.cache, commit == null ? null : commit.manifest());
+        table =
+                new StreamTable(
+                        directory, resources.cache, commit == null ? null : commit.manifest());
         var output = new SegmentOutput(directory, settings.compression());
         merger =
                 new StreamMerger(
@@ -117,7 +118,7 @@ public final class StreamDataset implements Dataset, EventSource {
             Lsn flushed,
             StreamResources resources) {
         resources.cache.deleteLeftovers();
-StreamCommit commit = null;
+        StreamCommit commit = null;
         IOException failure = null;
         try {
             // Without the collection in the catalog, the log has all events.
@@ -181,7 +182,9 @@ StreamCommit commit = null;
                         .map(
                                 block ->
                                         new StreamInventory.InventoryBlock(
-                                                block.stream(), block.firstSequence(), block.objects()))
+                                                block.stream(),
+                                                block.firstSequence(),
+                                                block.objects()))
                         .toList();
         var inventory = new StreamInventory(table.lastSequence(), blocks);
         // Checked last, because closing the table empties it, and all blocks would appear expired.
@@ -195,32 +198,39 @@ StreamCommit commit = null;
 
     /** Returns the number of sealed blocks that are not in the object store. */
     public int pendingBlocks() {
-        return (int) table.blocks().stream().filter(StreamDataset::isPending).count(); }
-
-private static boolean isPending(EventBlock block) { return block.sealed() && !block.isRemote(); }
-
-public boolean hasRemoteBlocks() { return table.blocks().stream().anyMatch(EventBlock::isRemote); }
-
-/** Returns whether the first event of an open block arrived at or before the given time. */
-public boolean hasBlockOpenSince(long arrivalMillis) {
-    return table.blocks().stream().anyMatch(block -> !block.sealed() && block.firstArrivalMillis() <= arrivalMillis);
-}
-
-/** Returns the blocks that can be uploaded now, oldest first. */
-public List<BlockUpload> readyUploads() {
-    if (availability.unavailableReason() != null) return List.of();
-    var uploads = new ArrayList<BlockUpload>();
-    for (EventBlock block : table.blocks()) {
-        if (!isPending(block) || !block.buffer().isEmpty() || block.corruption() != null) continue;
-        if (merger.isDone(block)) {
-            uploads.add(new BlockUpload(directory, block));
-        } else {
-            merger.request(); // no flush follows in a sealed block
-        }
+        return (int) table.blocks().stream().filter(StreamDataset::isPending).count();
     }
-    uploads.sort(Comparator.comparingLong(BlockUpload::firstSequence));
-    return uploads;
-}
+
+    private static boolean isPending(EventBlock block) {
+        return block.sealed() && !block.isRemote();
+    }
+
+    public boolean hasRemoteBlocks() {
+        return table.blocks().stream().anyMatch(EventBlock::isRemote);
+    }
+
+    /** Returns whether the first event of an open block arrived at or before the given time. */
+    public boolean hasBlockOpenSince(long arrivalMillis) {
+        return table.blocks().stream()
+                .anyMatch(block -> !block.sealed() && block.firstArrivalMillis() <= arrivalMillis);
+    }
+
+    /** Returns the blocks that can be uploaded now, oldest first. */
+    public List<BlockUpload> readyUploads() {
+        if (availability.unavailableReason() != null) return List.of();
+        var uploads = new ArrayList<BlockUpload>();
+        for (EventBlock block : table.blocks()) {
+            if (!isPending(block) || !block.buffer().isEmpty() || block.corruption() != null)
+                continue;
+            if (merger.isDone(block)) {
+                uploads.add(new BlockUpload(directory, block));
+            } else {
+                merger.request(); // no flush follows in a sealed block
+            }
+        }
+        uploads.sort(Comparator.comparingLong(BlockUpload::firstSequence));
+        return uploads;
+    }
 
     @Override
     public DatasetFiles files() {
@@ -238,8 +248,8 @@ public List<BlockUpload> readyUploads() {
                 switch ((StreamOperation) operation) {
                     case StreamOperation.Append append -> append(lsn, append);
                     case StreamOperation.Expire(long beforeMillis) -> expire(lsn, beforeMillis);
-case StreamOperation.RecordRemote remote -> recordRemote(lsn, remote);
-case StreamOperation.Seal(long openSinceMillis) -> seal(lsn, openSinceMillis);
+                    case StreamOperation.RecordRemote remote -> recordRemote(lsn, remote);
+                    case StreamOperation.Seal(long openSinceMillis) -> seal(lsn, openSinceMillis);
                     case StreamOperation.Malformed(LynseError error) ->
                             new ApplyResult.Rejected(error);
                 };
@@ -254,7 +264,8 @@ case StreamOperation.Seal(long openSinceMillis) -> seal(lsn, openSinceMillis);
     private static ApplyResult.Result resultOfCommitted(StreamOperation operation) {
         return switch (operation) {
             case StreamOperation.Append append -> new ApplyResult.EventsAppended(append.events());
-            case StreamOperation.Expire _, StreamOperation.RecordRemote _, StreamOperation.Seal _ -> new ApplyResult.DatabaseChanged();
+            case StreamOperation.Expire _, StreamOperation.RecordRemote _, StreamOperation.Seal _ ->
+                    new ApplyResult.DatabaseChanged();
             case StreamOperation.Malformed(LynseError error) -> new ApplyResult.Rejected(error);
         };
     }
@@ -314,28 +325,33 @@ case StreamOperation.Seal(long openSinceMillis) -> seal(lsn, openSinceMillis);
     }
 
     private ApplyResult.Result recordRemote(Lsn lsn, StreamOperation.RecordRemote remote) {
-    availability.requireWritable();
-    EventBlock block = table.findLocal(remote.stream(), remote.firstSequence());
-    if (block == null) {
-        availability.requireWritable(); // a concurrent failure empties the table
+        availability.requireWritable();
+        EventBlock block = table.findLocal(remote.stream(), remote.firstSequence());
+        if (block == null) {
+            availability.requireWritable(); // a concurrent failure empties the table
+            return new ApplyResult.DatabaseChanged();
+        }
+        if (!block.sealed() || !block.hasEventsOf(remote.objects())) {
+            log.atError()
+                    .addKeyValue("stream", remote.stream())
+                    .addKeyValue("block", remote.firstSequence())
+                    .addKeyValue("lsn", lsn)
+                    .log("uploaded segments differ from the local block; the block stays local");
+            return new ApplyResult.Rejected(
+                    LynseError.invalid(
+                            "segments", "the segments do not have the events of a sealed block"));
+        }
+        table.makeRemote(lsn, block, remote.objects());
         return new ApplyResult.DatabaseChanged();
     }
-    if (!block.sealed() || !block.hasEventsOf(remote.objects())) {
-        log.atError().addKeyValue("stream", remote.stream()).addKeyValue("block", remote.firstSequence()).addKeyValue("lsn", lsn)
-            .log("uploaded segments differ from the local block; the block stays local");
-        return new ApplyResult.Rejected(LynseError.invalid("segments", "the segments do not have the events of a sealed block"));
+
+    private ApplyResult.Result seal(Lsn lsn, long openSinceMillis) {
+        availability.requireWritable();
+        table.seal(lsn, openSinceMillis);
+        return new ApplyResult.DatabaseChanged();
     }
-    table.makeRemote(lsn, block, remote.objects());
-    return new ApplyResult.DatabaseChanged();
-}
 
-private ApplyResult.Result seal(Lsn lsn, long openSinceMillis) {
-    availability.requireWritable();
-    table.seal(lsn, openSinceMillis);
-    return new ApplyResult.DatabaseChanged();
-}
-
-private void onExpired(Lsn lsn, Set<Long> blocks) {
+    private void onExpired(Lsn lsn, Set<Long> blocks) {
         if (blocks.isEmpty()) return;
         commits.onExpired(lsn, blocks);
         counters.expiredBlocks().add(blocks.size());

@@ -1,14 +1,6 @@
 package io.lynse.streams;
 
 import com.google.protobuf.ByteString;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import io.lynse.streams.segment.SegmentObject;
-import io.lynse.streams.segment.SegmentDescription;
-import io.lynse.wire.v1.RecordRemoteBlock;
-import io.lynse.wire.v1.UploadedSegment;
-import io.lynse.wire.v1.SealBlocks;
-
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 
@@ -19,11 +11,18 @@ import io.lynse.query.event.EventBatch;
 import io.lynse.storage.entry.DecodedEntry;
 import io.lynse.storage.entry.ParsedEntry;
 import io.lynse.storage.entry.WriteId;
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentObject;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
+import io.lynse.wire.v1.RecordRemoteBlock;
+import io.lynse.wire.v1.SealBlocks;
 import io.lynse.wire.v1.StreamBatch;
+import io.lynse.wire.v1.UploadedSegment;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,16 +30,19 @@ import java.util.ArrayList;
 /** Decodes the payloads of the log streams' entries. Stateless. */
 public final class StreamEntries {
     /** The format version of all entry types. */
-public static final int VERSION = 1;
+    public static final int VERSION = 1;
 
-private static final int SEGMENT_CHUNKS_MAX = 1 << 20;
+    private static final int SEGMENT_CHUNKS_MAX = 1 << 20;
 
     private StreamEntries() {}
 
     /** Returns whether this is the type and version of an entry of the log streams. */
     public static boolean supports(int type, int version) {
         return version == VERSION
-                && (type == EntryType.APPEND_EVENTS_VALUE || type == EntryType.EXPIRE_BLOCKS_VALUE || type == EntryType.RECORD_REMOTE_BLOCK_VALUE || type == EntryType.SEAL_BLOCKS_VALUE);
+                && (type == EntryType.APPEND_EVENTS_VALUE
+                        || type == EntryType.EXPIRE_BLOCKS_VALUE
+                        || type == EntryType.RECORD_REMOTE_BLOCK_VALUE
+                        || type == EntryType.SEAL_BLOCKS_VALUE);
     }
 
     /**
@@ -60,11 +62,11 @@ private static final int SEGMENT_CHUNKS_MAX = 1 << 20;
                     UnsafeByteOperations.unsafeWrap(payload.duplicate()).newCodedInput();
             in.enableAliasing(true);
             return switch (type) {
-case EntryType.APPEND_EVENTS_VALUE -> append(AppendEvents.parseFrom(in));
-case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
-case EntryType.SEAL_BLOCKS_VALUE -> seal(SealBlocks.parseFrom(in));
-default -> recordRemote(RecordRemoteBlock.parseFrom(in));
-};
+                case EntryType.APPEND_EVENTS_VALUE -> append(AppendEvents.parseFrom(in));
+                case EntryType.EXPIRE_BLOCKS_VALUE -> expire(ExpireBlocks.parseFrom(in));
+                case EntryType.SEAL_BLOCKS_VALUE -> seal(SealBlocks.parseFrom(in));
+                default -> recordRemote(RecordRemoteBlock.parseFrom(in));
+            };
         } catch (IOException | IllegalArgumentException invalid) {
             return malformed(
                     "malformed " + EntryType.forNumber(type) + ": " + invalid.getMessage());
@@ -97,33 +99,48 @@ default -> recordRemote(RecordRemoteBlock.parseFrom(in));
     }
 
     private static DecodedEntry seal(SealBlocks message) {
-    require(message.getOpenSinceMillis() >= 0, "open_since_millis is out of range");
-    return DecodedEntry.anonymous(new StreamOperation.Seal(message.getOpenSinceMillis()));
-}
-
-private static DecodedEntry recordRemote(RecordRemoteBlock message) throws IOException {
-    require(message.getSegmentsCount() > 0, "the entry has no segments");
-    var objects = new ArrayList<SegmentObject>();
-    for (UploadedSegment each : message.getSegmentsList()) {
-        require(each.getDescription().size() == SegmentDescription.ENCODED_BYTES, "a segment description has the wrong length");
-        SegmentDescription description = SegmentDescription.readFrom(new DataInputStream(each.getDescription().newInput()));
-        require(description.bytes() > 0 && description.chunks() > 0 && description.chunks() <= SEGMENT_CHUNKS_MAX, "the size of a segment is out of range");
-        objects.add(new SegmentObject(each.getKey(), description));
+        require(message.getOpenSinceMillis() >= 0, "open_since_millis is out of range");
+        return DecodedEntry.anonymous(new StreamOperation.Seal(message.getOpenSinceMillis()));
     }
-    return DecodedEntry.anonymous(new StreamOperation.RecordRemote(streamName(message.getStream()), message.getFirstSequence(), objects));
-}
 
-static RecordRemoteBlock encode(StreamOperation.RecordRemote operation) throws IOException {
-    var message = RecordRemoteBlock.newBuilder().setStream(operation.stream()).setFirstSequence(operation.firstSequence());
-    for (SegmentObject object : operation.objects()) {
-        ByteString.Output description = ByteString.newOutput();
-        object.description().writeTo(new DataOutputStream(description));
-        message.addSegmentsBuilder().setKey(object.key()).setDescription(description.toByteString());
+    private static DecodedEntry recordRemote(RecordRemoteBlock message) throws IOException {
+        require(message.getSegmentsCount() > 0, "the entry has no segments");
+        var objects = new ArrayList<SegmentObject>();
+        for (UploadedSegment each : message.getSegmentsList()) {
+            require(
+                    each.getDescription().size() == SegmentDescription.ENCODED_BYTES,
+                    "a segment description has the wrong length");
+            SegmentDescription description =
+                    SegmentDescription.readFrom(
+                            new DataInputStream(each.getDescription().newInput()));
+            require(
+                    description.bytes() > 0
+                            && description.chunks() > 0
+                            && description.chunks() <= SEGMENT_CHUNKS_MAX,
+                    "the size of a segment is out of range");
+            objects.add(new SegmentObject(each.getKey(), description));
+        }
+        return DecodedEntry.anonymous(
+                new StreamOperation.RecordRemote(
+                        streamName(message.getStream()), message.getFirstSequence(), objects));
     }
-    return message.build();
-}
 
-private static String streamName(String name) {
+    static RecordRemoteBlock encode(StreamOperation.RecordRemote operation) throws IOException {
+        var message =
+                RecordRemoteBlock.newBuilder()
+                        .setStream(operation.stream())
+                        .setFirstSequence(operation.firstSequence());
+        for (SegmentObject object : operation.objects()) {
+            ByteString.Output description = ByteString.newOutput();
+            object.description().writeTo(new DataOutputStream(description));
+            message.addSegmentsBuilder()
+                    .setKey(object.key())
+                    .setDescription(description.toByteString());
+        }
+        return message.build();
+    }
+
+    private static String streamName(String name) {
         try {
             return Names.collection(name);
         } catch (LynseException invalid) {

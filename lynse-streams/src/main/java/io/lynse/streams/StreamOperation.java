@@ -1,12 +1,11 @@
 package io.lynse.streams;
 
-import io.lynse.streams.segment.SegmentObject;
-
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
 import io.lynse.query.event.EventBatch;
 import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.Operation;
+import io.lynse.streams.segment.SegmentObject;
 
 import java.util.List;
 
@@ -52,23 +51,32 @@ public sealed interface StreamOperation extends Operation {
     }
 
     /** Replaces the local events of a sealed block by their copy in the object store. */
-record RecordRemote(String stream, long firstSequence, List<SegmentObject> objects) implements StreamOperation {
-    public RecordRemote { objects = List.copyOf(objects); }
+    record RecordRemote(String stream, long firstSequence, List<SegmentObject> objects)
+            implements StreamOperation {
+        public RecordRemote {
+            objects = List.copyOf(objects);
+        }
 
-    @Override
-    public CollectionId targetCollection() { return StoredCollection.RESERVED_ID; }
+        @Override
+        public CollectionId targetCollection() {
+            return StoredCollection.RESERVED_ID;
+        }
 
-    @Override
-    public boolean needsDiskSpace() { return false; }
-}
+        @Override
+        public boolean needsDiskSpace() {
+            return false;
+        }
+    }
 
-/** Seals the open blocks whose first event arrived at or before the given Unix time. */
-record Seal(long openSinceMillis) implements StreamOperation {
-    @Override
-    public CollectionId targetCollection() { return StoredCollection.RESERVED_ID; }
-}
+    /** Seals the open blocks whose first event arrived at or before the given Unix time. */
+    record Seal(long openSinceMillis) implements StreamOperation {
+        @Override
+        public CollectionId targetCollection() {
+            return StoredCollection.RESERVED_ID;
+        }
+    }
 
-/** A payload that is not a valid entry. Applying it changes nothing. */
+    /** A payload that is not a valid entry. Applying it changes nothing. */
     record Malformed(LynseError error) implements StreamOperation {
         @Override
         public LynseError invalidReason() {

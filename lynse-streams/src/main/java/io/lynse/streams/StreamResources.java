@@ -1,34 +1,41 @@
 package io.lynse.streams;
 
-import io.lynse.streams.remote.SegmentCache;
-
 import io.lynse.storage.resource.TaskPool;
 import io.lynse.streams.flush.BufferBudget;
 import io.lynse.streams.flush.StreamCounters;
+import io.lynse.streams.remote.SegmentCache;
 
-/** The threads, the memory budget, the segment cache and the counters that all replicas of a process share. */
+/**
+ * The threads, the memory budget, the segment cache and the counters that all replicas of a process
+ * share.
+ */
 public final class StreamResources implements AutoCloseable {
     private static final int FLUSH_THREADS = 2;
 
     final StreamSettings settings;
     final BufferBudget budget;
-final SegmentCache cache;
+    final SegmentCache cache;
     final TaskPool flushes = TaskPool.fixed("lynse-stream-flush", FLUSH_THREADS);
     final TaskPool merges = TaskPool.lowPriority("lynse-stream-merge");
     private final StreamCounters counters = new StreamCounters();
 
     /** Creates the resources of a process that has no object store. */
-public StreamResources(StreamSettings settings) { this(settings, SegmentCache.withoutStore()); }
+    public StreamResources(StreamSettings settings) {
+        this(settings, SegmentCache.withoutStore());
+    }
 
-/** Takes ownership of the cache. */
-public StreamResources(StreamSettings settings, SegmentCache cache) { this.cache = cache;
+    /** Takes ownership of the cache. */
+    public StreamResources(StreamSettings settings, SegmentCache cache) {
+        this.cache = cache;
         this.settings = settings;
         budget = new BufferBudget(settings.memtableBytesMax(), counters);
     }
 
-    public SegmentCache.CacheStats cacheStats() { return cache.stats(); }
+    public SegmentCache.CacheStats cacheStats() {
+        return cache.stats();
+    }
 
-public StreamCounters counters() {
+    public StreamCounters counters() {
         return counters;
     }
 
@@ -42,6 +49,6 @@ public StreamCounters counters() {
     public void close() {
         flushes.close();
         merges.close();
-cache.close();
+        cache.close();
     }
 }

@@ -160,7 +160,10 @@ class RemoteBlocksIT {
     void aSnapshotListsRemoteBlocksAsOfItsLsnWithoutCopyingThem() {
         RecordRemoteBlock first = uploadSealed(1, "one");
         node.submit(first);
-        node.submit(first.toBuilder().setSegments(0, first.getSegments(0).toBuilder().setKey("b")).build());
+        node.submit(
+                first.toBuilder()
+                        .setSegments(0, first.getSegments(0).toBuilder().setKey("b"))
+                        .build());
         RecordRemoteBlock second = uploadSealed(2, "two");
         try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId());
                 TestStreams receiver = open("receiver")) {

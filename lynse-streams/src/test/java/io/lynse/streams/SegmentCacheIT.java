@@ -58,7 +58,7 @@ class SegmentCacheIT {
         node = open(0);
         var random = new Random(1);
         for (int block = 0; block < BLOCKS; block++) {
-            // The length of a line is its time. 
+            // The length of a line is its time.
             int length = LINE_LENGTH_MIN + 2 * block;
             String[] lines =
                     IntStream.range(0, BLOCK_EVENTS)

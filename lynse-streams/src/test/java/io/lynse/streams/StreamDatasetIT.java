@@ -1,7 +1,5 @@
 package io.lynse.streams;
 
-import io.lynse.streams.remote.SegmentCache;
-
 import static io.lynse.streams.TestStreams.waitUntil;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,7 @@ import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.commit.StreamDirectory;
+import io.lynse.streams.remote.SegmentCache;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.wire.v1.AppendEvents;
 
@@ -123,7 +122,8 @@ class StreamDatasetIT {
 
     @Test
     void manySingleEventBatchesFormFewChunks() {
-        var table = new StreamTable(new StreamDirectory(directory), SegmentCache.withoutStore(), null);
+        var table =
+                new StreamTable(new StreamDirectory(directory), SegmentCache.withoutStore(), null);
         EventBatch batch =
                 EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
         for (int lsn = 1; lsn <= 100_000; lsn++) {
@@ -207,7 +207,9 @@ class StreamDatasetIT {
     void aStreamThatExpiredAheadIsDroppedOnlyByTheSameEntry() {
         EventBatch batch =
                 EventBatch.parse(TestStreams.batch("main", List.of("a")).getEvents().toByteArray());
-        try (var table = new StreamTable(new StreamDirectory(directory), SegmentCache.withoutStore(), null)) {
+        try (var table =
+                new StreamTable(
+                        new StreamDirectory(directory), SegmentCache.withoutStore(), null)) {
             table.append(new Lsn(1), 1, 1, List.of(Map.entry("main", batch)));
             assertThat(table.expireAhead(new Lsn(5), _ -> true)).containsExactly(1L);
 

@@ -1,11 +1,5 @@
 package io.lynse.streams;
 
-import java.io.IOException;
-import io.lynse.wire.v1.RecordRemoteBlock;
-import io.lynse.wire.v1.UploadedSegment;
-import io.lynse.streams.segment.SegmentObject;
-import io.lynse.streams.segment.SegmentDescription;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,14 +7,19 @@ import com.google.protobuf.ByteString;
 import io.lynse.error.LynseError;
 import io.lynse.query.event.LogEvent;
 import io.lynse.storage.entry.DecodedEntry;
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentObject;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.RecordRemoteBlock;
 import io.lynse.wire.v1.StreamBatch;
+import io.lynse.wire.v1.UploadedSegment;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -53,21 +52,36 @@ class StreamEntriesTest {
     }
 
     @Test
-void anInvalidRemoteBlockDecodesToAnError() throws IOException {
-    var object = new SegmentObject("key", new SegmentDescription(100, 0, 1, 1, 3, 3, 3, 1, 1, 0));
-    var operation = new StreamOperation.RecordRemote("main", 1, List.of(object));
-    RecordRemoteBlock valid = StreamEntries.encode(operation);
-    UploadedSegment segment = valid.getSegments(0);
+    void anInvalidRemoteBlockDecodesToAnError() throws IOException {
+        var object =
+                new SegmentObject("key", new SegmentDescription(100, 0, 1, 1, 3, 3, 3, 1, 1, 0));
+        var operation = new StreamOperation.RecordRemote("main", 1, List.of(object));
+        RecordRemoteBlock valid = StreamEntries.encode(operation);
+        UploadedSegment segment = valid.getSegments(0);
 
-    assertThat(TestStreams.parse(valid).decoded().entry()).isEqualTo(operation);
-    assertThat(List.of(valid.toBuilder().clearSegments(), valid.toBuilder().setStream(""),
-        valid.toBuilder().setSegments(0, segment.toBuilder().clearKey()),
-        valid.toBuilder().setSegments(0, segment.toBuilder().clearDescription()),
-        valid.toBuilder().setSegments(0, segment.toBuilder().setDescription(ByteString.copyFrom(new byte[72])))))
-      .allMatch(entry -> TestStreams.parse(entry.build()).decoded().entry().invalidReason() instanceof LynseError.InvalidArgument);
-}
+        assertThat(TestStreams.parse(valid).decoded().entry()).isEqualTo(operation);
+        assertThat(
+                        List.of(
+                                valid.toBuilder().clearSegments(),
+                                valid.toBuilder().setStream(""),
+                                valid.toBuilder().setSegments(0, segment.toBuilder().clearKey()),
+                                valid.toBuilder()
+                                        .setSegments(0, segment.toBuilder().clearDescription()),
+                                valid.toBuilder()
+                                        .setSegments(
+                                                0,
+                                                segment.toBuilder()
+                                                        .setDescription(
+                                                                ByteString.copyFrom(
+                                                                        new byte[72])))))
+                .allMatch(
+                        entry ->
+                                TestStreams.parse(entry.build()).decoded().entry().invalidReason()
+                                        instanceof LynseError.InvalidArgument);
+    }
 
-@Test void anAppendDoesNotReferToThePayload() {
+    @Test
+    void anAppendDoesNotReferToThePayload() {
         byte[] payload =
                 TestStreams.entry(1, 1).addStreams(BATCH).setRequestDigest(7).build().toByteArray();
         DecodedEntry decoded =

@@ -1,7 +1,5 @@
 package io.lynse.streams;
 
-import io.lynse.wire.v1.SealBlocks;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
@@ -10,6 +8,7 @@ import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.ExpireBlocks;
+import io.lynse.wire.v1.SealBlocks;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,11 +51,15 @@ final class StreamModel {
             return ExpireBlocks.newBuilder().setArrivedBeforeMillis(before).build();
         }
         if (random.nextInt(20) == 0) {
-    long since = now - random.nextLong(30 * HOUR);
-    streams.values().forEach(blocks -> blocks.forEach(block -> block.sealed |= block.firstArrival <= since));
-    return SealBlocks.newBuilder().setOpenSinceMillis(since).build();
-}
-long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
+            long since = now - random.nextLong(30 * HOUR);
+            streams.values()
+                    .forEach(
+                            blocks ->
+                                    blocks.forEach(
+                                            block -> block.sealed |= block.firstArrival <= since));
+            return SealBlocks.newBuilder().setOpenSinceMillis(since).build();
+        }
+        long arrival = now - random.nextLong(3 * HOUR); // the coordinators' clocks differ
         long bytesMax = random.nextInt(6) == 0 ? 300 : 100_000;
         for (List<ModelBlock> blocks : streams.values()) {
             for (ModelBlock block : blocks)

@@ -1,26 +1,25 @@
 package io.lynse.streams;
 
-import io.lynse.streams.remote.SegmentCache;
-import io.lynse.wire.v1.RecordRemoteBlock;
-import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.objectstore.store.DirectoryObjectStore;
-import org.junit.jupiter.api.BeforeEach;
-import io.lynse.storage.entry.ApplyResult;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
 
 import io.lynse.error.LynseException;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.storage.apply.CommitRule;
 import io.lynse.storage.dataset.StateChecksum;
+import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.snapshot.SnapshotLease;
+import io.lynse.streams.remote.SegmentCache;
 import io.lynse.testkit.disk.Change;
 import io.lynse.testkit.disk.InterceptingFileSystem;
 import io.lynse.testkit.disk.PowerFailureDisk;
+import io.lynse.wire.v1.RecordRemoteBlock;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,8 +37,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Random entries against a model, with uploads, restarts, power failures, copies and snapshots. Every
- * acknowledged event must be present exactly once, with the same sequence number. Pass {@code
+ * Random entries against a model, with uploads, restarts, power failures, copies and snapshots.
+ * Every acknowledged event must be present exactly once, with the same sequence number. Pass {@code
  * -Dseeds=N} for a longer run.
  */
 class StreamRecoveryIT {
@@ -47,18 +46,22 @@ class StreamRecoveryIT {
 
     private ObjectStore store;
 
-@BeforeEach
-void createStore(@TempDir Path root) { store = new DirectoryObjectStore(root); }
+    @BeforeEach
+    void createStore(@TempDir Path root) {
+        store = new DirectoryObjectStore(root);
+    }
 
-/** Opens a replica whose cache holds only a few segments. */
-private TestStreams withStore(Path directory) { return withStore(directory, TestStreams.SMALL); }
+    /** Opens a replica whose cache holds only a few segments. */
+    private TestStreams withStore(Path directory) {
+        return withStore(directory, TestStreams.SMALL);
+    }
 
-private TestStreams withStore(Path directory, StreamSettings settings) {
-    Path cache = temporary.resolve("cache-" + directory.getFileName());
-    return new TestStreams(directory, settings, new SegmentCache(store, cache, 8192));
-}
+    private TestStreams withStore(Path directory, StreamSettings settings) {
+        Path cache = temporary.resolve("cache-" + directory.getFileName());
+        return new TestStreams(directory, settings, new SegmentCache(store, cache, 8192));
+    }
 
-static LongStream seeds() {
+    static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("seeds", 2));
     }
 
@@ -69,8 +72,8 @@ static LongStream seeds() {
         var model = new StreamModel(random);
         try (var restarting = withStore(temporary.resolve("a"));
                 var buffering = withStore(temporary.resolve("b"), TestStreams.LARGE)) {
-// These entries are applied late and twice. The replicas upload competing copies.
-var uploaded = new ArrayList<RecordRemoteBlock>();
+            // These entries are applied late and twice. The replicas upload competing copies.
+            var uploaded = new ArrayList<RecordRemoteBlock>();
             for (int step = 0; step < 120; step++) {
                 MessageLite entry = model.next();
                 assertThat(restarting.submit(entry)).isEqualTo(buffering.submit(entry));
@@ -83,24 +86,32 @@ var uploaded = new ArrayList<RecordRemoteBlock>();
                         assertThat(restarting.checksum()).isEqualTo(buffering.checksum());
                     }
                     case 7 -> uploaded.addAll(restarting.upload(store));
-case 8 -> uploaded.addAll(buffering.upload(store));
-case 9, 10 -> {
-    Collections.shuffle(uploaded, random);
-    for (RecordRemoteBlock remote : uploaded) {
-        assertThat(restarting.submit(remote)).isEqualTo(buffering.submit(remote)).isNotInstanceOf(ApplyResult.Rejected.class);
-    }
-    uploaded.removeIf(_ -> random.nextBoolean());
-}
-default -> {} } }
-assertThat(inventory(restarting)).isEqualTo(inventory(buffering));
-model.verify(buffering);
+                    case 8 -> uploaded.addAll(buffering.upload(store));
+                    case 9, 10 -> {
+                        Collections.shuffle(uploaded, random);
+                        for (RecordRemoteBlock remote : uploaded) {
+                            assertThat(restarting.submit(remote))
+                                    .isEqualTo(buffering.submit(remote))
+                                    .isNotInstanceOf(ApplyResult.Rejected.class);
+                        }
+                        uploaded.removeIf(_ -> random.nextBoolean());
+                    }
+                    default -> {}
+                }
+            }
+            assertThat(inventory(restarting)).isEqualTo(inventory(buffering));
+            model.verify(buffering);
             restarting.stop();
             model.verify(restarting);
-            assertThat(restarting.files("manifest")).hasSize(1); } }
+            assertThat(restarting.files("manifest")).hasSize(1);
+        }
+    }
 
-private static StreamInventory inventory(TestStreams node) {
-    try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId())) { return StreamInventory.of(lease); }
-}
+    private static StreamInventory inventory(TestStreams node) {
+        try (SnapshotLease lease = node.replica().leaseSnapshot(node.replica().nodeId())) {
+            return StreamInventory.of(lease);
+        }
+    }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
@@ -127,7 +138,7 @@ private static StreamInventory inventory(TestStreams node) {
                         node.submit(unacknowledged);
                         unacknowledged = null;
                         if (random.nextInt(5) == 0) node.pinCheckpoint();
-if (random.nextInt(5) == 0) node.upload(store).forEach(node::submit);
+                        if (random.nextInt(5) == 0) node.upload(store).forEach(node::submit);
                     }
                 } catch (RuntimeException failure) {
                     if (!disk.isPoweredOff()) throw failure;
@@ -161,9 +172,9 @@ if (random.nextInt(5) == 0) node.upload(store).forEach(node::submit);
             Collections.shuffle(files, random);
             for (Path file : files) {
                 var entries = new ArrayList<MessageLite>(List.of(model.next()));
-if (random.nextInt(3) == 0) entries.addAll(node.upload(store));
-entries.forEach(node::submit);
-later.addAll(entries);
+                if (random.nextInt(3) == 0) entries.addAll(node.upload(store));
+                entries.forEach(node::submit);
+                later.addAll(entries);
                 // A lease takes a checkpoint without replacing the pin.
                 if (random.nextInt(4) == 0)
                     node.replica().leaseSnapshot(node.replica().nodeId()).close();
@@ -232,7 +243,10 @@ later.addAll(entries);
                 var receiver = withStore(temporary.resolve("receiver"))) {
             receiver.append("replaced", "old");
             receiver.pinCheckpoint();
-            for (int step = 0; step < 40; step++) { source.submit(model.next()); if (step == 30) source.upload(store).forEach(source::submit); }
+            for (int step = 0; step < 40; step++) {
+                source.submit(model.next());
+                if (step == 30) source.upload(store).forEach(source::submit);
+            }
             StateChecksum expected = source.checksum();
             try (SnapshotLease lease = source.replica().leaseSnapshot(receiver.replica().nodeId());
                     EventSnapshot outlivesTheData = receiver.dataset().snapshot()) {

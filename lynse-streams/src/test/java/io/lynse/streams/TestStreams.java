@@ -1,12 +1,5 @@
 package io.lynse.streams;
 
-import io.lynse.streams.remote.SegmentCache;
-import io.lynse.wire.v1.RecordRemoteBlock;
-import io.lynse.wire.v1.SealBlocks;
-import io.lynse.objectstore.store.ObjectStore;
-import java.util.HashSet;
-import java.io.UncheckedIOException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
 import io.lynse.model.cluster.Epoch;
+import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.event.EventBatchWriter;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
@@ -37,21 +31,26 @@ import io.lynse.storage.resource.StorageResources;
 import io.lynse.storage.snapshot.IncomingFiles;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.storage.snapshot.SnapshotReceiver;
+import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
 import io.lynse.wire.v1.AppendEvents;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.ExpireBlocks;
+import io.lynse.wire.v1.RecordRemoteBlock;
+import io.lynse.wire.v1.SealBlocks;
 import io.lynse.wire.v1.StreamBatch;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,9 +70,11 @@ final class TestStreams implements AutoCloseable {
     private final Path directory;
     private @Nullable LocalReplica replica;
 
-    TestStreams(Path directory, StreamSettings settings) { this(directory, settings, SegmentCache.withoutStore()); }
+    TestStreams(Path directory, StreamSettings settings) {
+        this(directory, settings, SegmentCache.withoutStore());
+    }
 
-TestStreams(Path directory, StreamSettings settings, SegmentCache cache) {
+    TestStreams(Path directory, StreamSettings settings, SegmentCache cache) {
         this.directory = directory;
         resources = new StreamResources(settings, cache);
     }
@@ -137,7 +138,12 @@ TestStreams(Path directory, StreamSettings settings, SegmentCache cache) {
 
     static ParsedEntry parse(MessageLite message) {
         EntryType type =
-                switch (message) { case AppendEvents _ -> EntryType.APPEND_EVENTS; case RecordRemoteBlock _ -> EntryType.RECORD_REMOTE_BLOCK; case SealBlocks _ -> EntryType.SEAL_BLOCKS; default -> EntryType.EXPIRE_BLOCKS; };
+                switch (message) {
+                    case AppendEvents _ -> EntryType.APPEND_EVENTS;
+                    case RecordRemoteBlock _ -> EntryType.RECORD_REMOTE_BLOCK;
+                    case SealBlocks _ -> EntryType.SEAL_BLOCKS;
+                    default -> EntryType.EXPIRE_BLOCKS;
+                };
         return StreamEntries.parse(type.getNumber(), 1, ByteBuffer.wrap(message.toByteArray()));
     }
 
@@ -163,18 +169,21 @@ TestStreams(Path directory, StreamSettings settings, SegmentCache cache) {
     }
 
     /** Uploads the blocks that are ready, and returns their entries without submitting them. */
-List<RecordRemoteBlock> upload(ObjectStore store) {
-    var entries = new ArrayList<RecordRemoteBlock>();
-    try {
-        for (BlockUpload upload : dataset().readyUploads()) {
-            RecordRemoteBlock entry = upload.run(store, id -> "blocks/" + Long.toHexString(id), new HashSet<>());
-            if (entry != null) entries.add(entry);
+    List<RecordRemoteBlock> upload(ObjectStore store) {
+        var entries = new ArrayList<RecordRemoteBlock>();
+        try {
+            for (BlockUpload upload : dataset().readyUploads()) {
+                RecordRemoteBlock entry =
+                        upload.run(store, id -> "blocks/" + Long.toHexString(id), new HashSet<>());
+                if (entry != null) entries.add(entry);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
-    } catch (IOException failure) { throw new UncheckedIOException(failure); }
-    return entries;
-}
+        return entries;
+    }
 
-/** Takes a checkpoint and pins it. */
+    /** Takes a checkpoint and pins it. */
     void pinCheckpoint() {
         replica().requireStore().pinCheckpoint();
     }
@@ -185,7 +194,10 @@ List<RecordRemoteBlock> upload(ObjectStore store) {
         chunks.sort(Comparator.comparingLong(EventChunk::firstSequence));
         var events = new ArrayList<String>();
         for (EventChunk chunk : chunks) {
-            try (ChunkReader reader = chunk.open()) { for (int row = 0; row < chunk.size(); row++) events.add(reader.sequence(row) + " " + reader.raw(row)); }
+            try (ChunkReader reader = chunk.open()) {
+                for (int row = 0; row < chunk.size(); row++)
+                    events.add(reader.sequence(row) + " " + reader.raw(row));
+            }
         }
         return events;
     }

@@ -38,6 +38,14 @@ public final class ShardNodes implements AutoCloseable {
         this(directory, count, true);
     }
 
+    /** Starts one complete node for each element, with those additional settings. */
+    public ShardNodes(Path directory, List<Map<String, ?>> settings) {
+        this(directory, 0, true);
+        for (int port : FreePorts.find(settings.size()))
+            addresses.add(new NodeAddress("127.0.0.1", port));
+        for (int i = 0; i < settings.size(); i++) start(i, settings.get(i));
+    }
+
     private ShardNodes(Path directory, int count, boolean http) {
         this.directory = directory;
         this.http = http;

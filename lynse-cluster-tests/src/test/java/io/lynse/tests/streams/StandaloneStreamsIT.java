@@ -3,8 +3,22 @@ package io.lynse.tests.streams;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+
+import io.lynse.engine.Engine;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.query.event.EventBatchWriter;
+import io.lynse.query.event.LogEvent;
+import io.lynse.shard.entry.EncodedEntry;
+import io.lynse.shard.entry.StandaloneWriter;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.WriteId;
+import io.lynse.streams.StreamDataset;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
+import io.lynse.wire.v1.AppendEvents;
+import io.lynse.wire.v1.EntryType;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 class StandaloneStreamsIT {
@@ -46,6 +61,43 @@ class StandaloneStreamsIT {
                         Map.of("lynse.logs.retention", "1s"))) {
             await().atMost(Server.TIMEOUT)
                     .until(() -> new NumberedEvents(node.api(), "app").count() == 0);
+        }
+    }
+
+    @Test
+    void aBlockThatHasBeenIdleForADayMovesToTheStore(@TempDir Path store) throws IOException {
+        var lines = new EventBatchWriter();
+        lines.add(new LogEvent().reset("old").setTime(1));
+        AppendEvents.Builder append =
+                AppendEvents.newBuilder()
+                        .setWriteId(new WriteId(1, 1).toBytes())
+                        .setArrivalMillis(
+                                System.currentTimeMillis() - Duration.ofHours(25).toMillis())
+                        .setBlockBytesMax(1 << 20);
+        append.addStreamsBuilder()
+                .setStream("idle")
+                .setEvents(ByteString.copyFrom(lines.toBytes()));
+        try (Server node =
+                Server.node(
+                        directory,
+                        "127.0.0.1",
+                        FreePorts.find(1).getFirst(),
+                        Map.of("lynse.store.directory", store.toString()))) {
+            Engine engine = node.context().getBean(Engine.class);
+            new StandaloneWriter(engine, node.context().getBean(NodeMembership.class))
+                    .write(
+                            EncodedEntry.of(EntryType.APPEND_EVENTS, append.build()),
+                            RequestMemory.unbounded(),
+                            Deadline.after(Server.TIMEOUT));
+
+            await().atMost(Server.TIMEOUT)
+                    .until(
+                            engine.storage().requireStore().dataset(StreamDataset.class)
+                                    ::hasRemoteBlocks);
+
+            assertThat(new NumberedEvents(node.api(), "idle").query("fields _raw").text())
+                    .contains("old");
+            assertThat(node.metric("lynse_segment_cache_misses_total")).isEqualTo(1);
         }
     }
 }

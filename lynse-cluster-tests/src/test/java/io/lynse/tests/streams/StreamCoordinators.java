@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -34,6 +35,15 @@ final class StreamCoordinators {
             List<Map<String, ?>> groups,
             NodeAddress owner,
             String retention) {
+        return start(directory, id, groups, owner, Map.of("lynse.logs.retention", retention));
+    }
+
+    static Server start(
+            Path directory,
+            String id,
+            List<Map<String, ?>> groups,
+            NodeAddress owner,
+            Map<String, ?> properties) {
         int port = FreePorts.find(1).getFirst();
         ClusterConfig cluster =
                 ClusterConfigFile.parse(
@@ -50,17 +60,11 @@ final class StreamCoordinators {
                         Duration.ofSeconds(60),
                         List.of(owner),
                         Server.TIMEOUT);
-        return Server.coordinator(
-                settings,
-                Map.of(
-                        "server.port",
-                        port,
-                        "server.address",
-                        "127.0.0.1",
-                        "lynse.health.interval",
-                        "500ms",
-                        "lynse.logs.retention",
-                        retention));
+        var all = new HashMap<String, Object>(properties);
+        all.put("server.port", port);
+        all.put("server.address", "127.0.0.1");
+        all.put("lynse.health.interval", "500ms");
+        return Server.coordinator(settings, all);
     }
 
     static JsonNode status(Api api) throws IOException {

@@ -64,7 +64,9 @@ public final class EntryDecoder {
         return known == null
                 || known == EntryType.ENTRY_TYPE_UNSPECIFIED
                 || known == EntryType.APPEND_EVENTS
-                || known == EntryType.EXPIRE_BLOCKS || known == EntryType.RECORD_REMOTE_BLOCK || known == EntryType.SEAL_BLOCKS
+                || known == EntryType.EXPIRE_BLOCKS
+                || known == EntryType.RECORD_REMOTE_BLOCK
+                || known == EntryType.SEAL_BLOCKS
                 || version != VERSION;
     }
 

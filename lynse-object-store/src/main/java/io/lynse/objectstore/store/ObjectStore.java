@@ -36,8 +36,10 @@ public interface ObjectStore extends AutoCloseable {
      */
     InputStream get(String key, long offset);
 
-/** Like {@link #get(String, long)}, for a caller that reads at most {@code bytes} bytes. */
-default InputStream get(String key, long offset, long bytes) { return get(key, offset); }
+    /** Like {@link #get(String, long)}, for a caller that reads at most {@code bytes} bytes. */
+    default InputStream get(String key, long offset, long bytes) {
+        return get(key, offset);
+    }
 
     /** Returns the objects whose keys start with the prefix, sorted by key. */
     List<ObjectInfo> list(String prefix);

@@ -224,17 +224,22 @@ public final class S3ObjectStore implements ObjectStore {
     }
 
     @Override
-    public InputStream get(String key, long offset) { return getRange(key, offset, ""); }
+    public InputStream get(String key, long offset) {
+        return getRange(key, offset, "");
+    }
 
-@Override
-public InputStream get(String key, long offset, long bytes) {
-if (bytes < 1) throw new IllegalArgumentException("empty range: " + bytes);
-return getRange(key, offset, Long.toString(offset + bytes - 1)); }
+    @Override
+    public InputStream get(String key, long offset, long bytes) {
+        if (bytes < 1) throw new IllegalArgumentException("empty range: " + bytes);
+        return getRange(key, offset, Long.toString(offset + bytes - 1));
+    }
 
-private InputStream getRange(String key, long offset, String lastByte) {
+    private InputStream getRange(String key, long offset, String lastByte) {
         if (offset < 0) throw new IllegalArgumentException("negative offset: " + offset);
         return new ResumingDownload(
-                locate(key), offset, from -> call("read", key, () -> download(key, from, lastByte)));
+                locate(key),
+                offset,
+                from -> call("read", key, () -> download(key, from, lastByte)));
     }
 
     private ResumingDownload.DownloadBody download(String key, long offset, String lastByte) {

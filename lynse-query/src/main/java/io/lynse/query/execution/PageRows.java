@@ -62,10 +62,12 @@ final class PageRows {
     private void readChunk(List<Integer> indexes) {
         if (!fits(indexes.getFirst())) return;
         StreamChunk source = selected.get(indexes.getFirst()).source();
-        try (ChunkReader reader = source.chunk().open()) { readRows(source, reader, indexes); }
-}
+        try (ChunkReader reader = source.chunk().open()) {
+            readRows(source, reader, indexes);
+        }
+    }
 
-private void readRows(StreamChunk source, ChunkReader reader, List<Integer> indexes) {
+    private void readRows(StreamChunk source, ChunkReader reader, List<Integer> indexes) {
         var row = new Row();
         var buffer = new ValueOutput();
         for (int index : indexes) {

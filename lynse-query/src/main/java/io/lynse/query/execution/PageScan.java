@@ -101,11 +101,13 @@ final class PageScan {
             if (counts) matches.addAndGet(chunk.size());
             return;
         }
-        try (ChunkReader reader = chunk.open()) { read(source, reader, collects, counts); }
-}
+        try (ChunkReader reader = chunk.open()) {
+            read(source, reader, collects, counts);
+        }
+    }
 
-private void read(StreamChunk source, ChunkReader reader, boolean collects, boolean counts) {
-BitSet rows = range.rows(source.chunk(), reader);
+    private void read(StreamChunk source, ChunkReader reader, boolean collects, boolean counts) {
+        BitSet rows = range.rows(source.chunk(), reader);
         if (after == null) scanned.addAndGet(rows.cardinality());
         if (!collects && !counts) return;
         if (after != null && direction != 0) {

@@ -1,10 +1,9 @@
 package io.lynse.query.execution;
 
-import io.lynse.query.source.ScanWait;
-
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.query.budget.QueryBudget;
+import io.lynse.query.source.ScanWait;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,16 +22,17 @@ import java.util.function.Supplier;
 
 /**
  * The platform threads that read events. A task returns to the end of the queue after a short time
- * slice, so a long query delays a short one only briefly. While a thread waits for a download, the pool has an additional thread. Thread-safe.
+ * slice, so a long query delays a short one only briefly. While a thread waits for a download, the
+ * pool has an additional thread. Thread-safe.
  */
 final class ScanThreads implements AutoCloseable {
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int ADDITIONAL_THREADS_MAX = 64;
 
-private final int threads;
+    private final int threads;
     private final ThreadPoolExecutor pool;
-private int blockedThreads;
+    private int blockedThreads;
 
     /**
      * @param callersMax how many callers can be in this class at one time
@@ -90,15 +90,15 @@ private int blockedThreads;
     }
 
     private synchronized void addBlockedThreads(int count) {
-    blockedThreads += count;
-    int size = threads + Math.min(blockedThreads, ADDITIONAL_THREADS_MAX);
-    // The core size must never exceed the maximum.
-    if (count > 0) pool.setMaximumPoolSize(size);
-    pool.setCorePoolSize(size);
-    if (count < 0) pool.setMaximumPoolSize(size);
-}
+        blockedThreads += count;
+        int size = threads + Math.min(blockedThreads, ADDITIONAL_THREADS_MAX);
+        // The core size must never exceed the maximum.
+        if (count > 0) pool.setMaximumPoolSize(size);
+        pool.setCorePoolSize(size);
+        if (count < 0) pool.setMaximumPoolSize(size);
+    }
 
-private final class Job<T> implements ScanWait.WaitingQuery {
+    private final class Job<T> implements ScanWait.WaitingQuery {
         private final List<T> items;
         private final QueryBudget budget;
         private final CountDownLatch running;
@@ -112,19 +112,24 @@ private final class Job<T> implements ScanWait.WaitingQuery {
         }
 
         @Override
-public void checkRunning() {
-    budget.checkDeadline();
-    // The job keeps its first failure, so this one is reported only on shutdown.
-    if (failure.get() != null || pool.isShutdown()) throw unavailable("the node is shutting down");
-}
+        public void checkRunning() {
+            budget.checkDeadline();
+            // The job keeps its first failure, so this one is reported only on shutdown.
+            if (failure.get() != null || pool.isShutdown())
+                throw unavailable("the node is shutting down");
+        }
 
-@Override
-public void onBlocked() { addBlockedThreads(1); }
+        @Override
+        public void onBlocked() {
+            addBlockedThreads(1);
+        }
 
-@Override
-public void onResumed() { addBlockedThreads(-1); }
+        @Override
+        public void onResumed() {
+            addBlockedThreads(-1);
+        }
 
-void submit(Consumer<T> worker) {
+        void submit(Consumer<T> worker) {
             try {
                 pool.execute(() -> ScanWait.run(this, () -> runSlice(worker)));
             } catch (RejectedExecutionException closed) {

@@ -1,7 +1,5 @@
 package io.lynse.query.execution;
 
-import io.lynse.query.source.ScanWait;
-
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.MemoryBudget;
@@ -21,6 +19,7 @@ import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.EventSource;
+import io.lynse.query.source.ScanWait;
 import io.lynse.query.transform.EventSelection;
 
 import java.nio.ByteBuffer;
@@ -131,15 +130,19 @@ public final class ShardQueryExecutor implements AutoCloseable {
         }
         try (var budget = new QueryBudget(memory, deadline)) {
             return ScanWait.call(budget::checkDeadline, () -> dispatch(request, snapshot, budget));
-} finally { admission.release(); } }
+        } finally {
+            admission.release();
+        }
+    }
 
-private byte[] dispatch(ShardRequest request, EventSnapshot snapshot, QueryBudget budget) {
-return switch (request) { case ShardRequest.Aggregate aggregate ->
-                        aggregate(aggregate.scope(), snapshot, budget);
-                case ShardRequest.Page page -> page(page, snapshot, budget);
-                case ShardRequest.Live live -> live(live, snapshot, budget);
-                case ShardRequest.Fields _ -> fields(snapshot, budget);
-                case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams()); };
+    private byte[] dispatch(ShardRequest request, EventSnapshot snapshot, QueryBudget budget) {
+        return switch (request) {
+            case ShardRequest.Aggregate aggregate -> aggregate(aggregate.scope(), snapshot, budget);
+            case ShardRequest.Page page -> page(page, snapshot, budget);
+            case ShardRequest.Live live -> live(live, snapshot, budget);
+            case ShardRequest.Fields _ -> fields(snapshot, budget);
+            case ShardRequest.Streams _ -> ShardResponse.streams(snapshot.streams());
+        };
     }
 
     /** The response has the number of scanned events, and then the group table. */
@@ -186,11 +189,12 @@ return switch (request) { case ShardRequest.Aggregate aggregate ->
         if (range.contains(chunk) && aggregator.tryAddUnread(source.stream(), chunk))
             return chunk.size();
         try (ChunkReader reader = chunk.open()) {
-        BitSet rows = range.rows(chunk, reader);
-        int inRange = rows.cardinality();
-        selection.filter(source.stream(), reader, rows);
-        aggregator.add(source.stream(), chunk, reader, rows);
-        return inRange; }
+            BitSet rows = range.rows(chunk, reader);
+            int inRange = rows.cardinality();
+            selection.filter(source.stream(), reader, rows);
+            aggregator.add(source.stream(), chunk, reader, rows);
+            return inRange;
+        }
     }
 
     private byte[] page(ShardRequest.Page page, EventSnapshot snapshot, QueryBudget budget) {
@@ -237,7 +241,12 @@ return switch (request) { case ShardRequest.Aggregate aggregate ->
         threads.<StreamChunk>forEach(
                 EventRange.ALL.chunks(snapshot, _ -> true),
                 budget,
-                () -> source -> { try (ChunkReader reader = source.chunk().open()) { counts.addAll(reader.fieldSummaries()); } });
+                () ->
+                        source -> {
+                            try (ChunkReader reader = source.chunk().open()) {
+                                counts.addAll(reader.fieldSummaries());
+                            }
+                        });
         return counts.write(ShardResponse.success()).take();
     }
 

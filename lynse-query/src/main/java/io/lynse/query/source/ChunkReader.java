@@ -50,7 +50,7 @@ public interface ChunkReader extends AutoCloseable {
      */
     void retainContaining(String asciiText, BitSet rows);
 
-/** Releases the chunk's segment, so that a cache can evict it. */
-@Override
-default void close() {}
+    /** Releases the chunk's segment, so that a cache can evict it. */
+    @Override
+    default void close() {}
 }

@@ -36,9 +36,11 @@ public final class ScanWait {
     }
 
     /** Runs a part of a query that has no result. */
-public static void run(WaitingQuery query, Runnable part) { ScopedValue.where(QUERY, query).run(part); }
+    public static void run(WaitingQuery query, Runnable part) {
+        ScopedValue.where(QUERY, query).run(part);
+    }
 
-/** Returns the result of I/O that runs on another thread, or throws its failure. */
+    /** Returns the result of I/O that runs on another thread, or throws its failure. */
     public static <T> T await(Future<T> io) {
         WaitingQuery query = QUERY.isBound() && !io.isDone() ? QUERY.get() : () -> {};
         query.onBlocked();

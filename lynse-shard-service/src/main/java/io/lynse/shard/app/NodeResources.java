@@ -1,9 +1,8 @@
 package io.lynse.shard.app;
 
-import io.lynse.objectstore.store.ConfiguredStore;
-
 import io.lynse.engine.EngineResources;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.shard.stream.StreamServices;
 import io.lynse.storage.resource.RateLimiter;
 
@@ -16,7 +15,8 @@ import io.lynse.storage.resource.RateLimiter;
 record NodeResources(EngineResources engines, StreamServices streams, RateLimiter snapshotRate)
         implements AutoCloseable {
 
-    static NodeResources create(ShardSettings settings, LogApiSettings logs, ConfiguredStore store) {
+    static NodeResources create(
+            ShardSettings settings, LogApiSettings logs, ConfiguredStore store) {
         var snapshotRate = new RateLimiter(settings.catchUp().bytesPerSecond(), System::nanoTime);
         return new NodeResources(
                 new EngineResources(settings.engine()),

@@ -95,7 +95,9 @@ public class ShardNode {
     private static final String METADATA = "metadata";
 
     @Bean
-    NodeResources nodeResources(ShardSettings settings, LogApiSettings logs, ConfiguredStore store) { return NodeResources.create(settings, logs, store);
+    NodeResources nodeResources(
+            ShardSettings settings, LogApiSettings logs, ConfiguredStore store) {
+        return NodeResources.create(settings, logs, store);
     }
 
     @Bean

@@ -1,21 +1,20 @@
 package io.lynse.shard.app;
 
-import io.lynse.shard.upload.BlockUploader;
-import io.lynse.shard.upload.UploadResources;
-import io.lynse.shard.replica.MemberDriver;
-import io.lynse.shard.grpc.GrpcPeers;
-
 import io.lynse.engine.Engine;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.shards.RetentionLoop;
 import io.lynse.http.shards.StreamCensus;
 import io.lynse.http.shards.StreamSizes;
 import io.lynse.shard.database.StandaloneLogBackend;
+import io.lynse.shard.grpc.GrpcPeers;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.shard.metrics.StreamServiceMetrics;
+import io.lynse.shard.replica.MemberDriver;
 import io.lynse.shard.restore.StandaloneRestore;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.BlockUploader;
 import io.lynse.shard.upload.CheckpointUploader;
+import io.lynse.shard.upload.UploadResources;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -36,10 +35,17 @@ class ShardNodeStreams {
     }
 
     @Bean
-BlockUploader blockUploader(UploadResources resources, Engine engine, NodeMembership membership, MemberDriver member, CheckpointUploader checkpoints, GrpcPeers peers) {
-return BlockUploader.start(resources, engine, membership, member, checkpoints, peers); }
+    BlockUploader blockUploader(
+            UploadResources resources,
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            CheckpointUploader checkpoints,
+            GrpcPeers peers) {
+        return BlockUploader.start(resources, engine, membership, member, checkpoints, peers);
+    }
 
-@Bean(initMethod = "start")
+    @Bean(initMethod = "start")
     RetentionLoop retentionLoop(StandaloneLogBackend backend, LogApiSettings logs) {
         return new RetentionLoop(
                 backend, StreamSizes.byQuery(), logs.retention(), System::currentTimeMillis);

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * Waits for an appended entry to be applied. An appended entry may still take effect after the wait
  * fails, so a failed wait is reported as an unknown outcome.
  */
-final class ApplyWaiter {
+public final class ApplyWaiter {
 
     private ApplyWaiter() {}
 
@@ -45,7 +45,7 @@ final class ApplyWaiter {
      * @throws LynseException the engine's error, or OutcomeUnknown if the deadline passes or the
      *     wait is interrupted
      */
-    static ApplyResult await(CompletableFuture<ApplyResult> applied, Deadline deadline) {
+    public static ApplyResult await(CompletableFuture<ApplyResult> applied, Deadline deadline) {
         try {
             return applied.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException timeout) {

@@ -76,7 +76,9 @@ public final class EntryValidator {
         switch ((StreamOperation) parsed.decoded().entry()) {
             case StreamOperation.Malformed(var error) -> throw new LynseException(error);
             case StreamOperation.Append _ -> requireWriteId(parsed.decoded().writeId());
-            case StreamOperation.Expire _, StreamOperation.RecordRemote _, StreamOperation.Seal _ -> {}
+            case StreamOperation.Expire _,
+                    StreamOperation.RecordRemote _,
+                    StreamOperation.Seal _ -> {}
         }
     }
 

@@ -1,36 +1,35 @@
 package io.lynse.shard.grpc;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import io.grpc.StatusRuntimeException;
-import io.lynse.wire.v1.ShardGrpc;
-import io.lynse.wire.v1.CheckStoreRequest;
-import io.lynse.shard.upload.StoreCheck;
-
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.lynse.metadata.MemberImage;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.replica.ReplicationPeers;
+import io.lynse.shard.upload.StoreCheck;
+import io.lynse.wire.v1.CheckStoreRequest;
 import io.lynse.wire.v1.Heard;
 import io.lynse.wire.v1.MemberMessage;
 import io.lynse.wire.v1.ReplicationGrpc;
+import io.lynse.wire.v1.ShardGrpc;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Calls the other members of a group, with one channel per address. */
 public final class GrpcPeers implements ReplicationPeers, StoreCheck, AutoCloseable {
 
-private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -68,17 +67,24 @@ private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
     }
 
     @Override
-public Optional<String> check(String memberUri, String key) {
-    ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(memberUri), connect);
-    try {
-        return Optional.of(ShardGrpc.newBlockingStub(NodeChannels.toMember(channel, memberUri)).withDeadlineAfter(CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-            .checkStore(CheckStoreRequest.newBuilder().setKey(key).build()).getProblem());
-    } catch (StatusRuntimeException failed) {
-        return failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED ? Optional.of("its version does not support them; upgrade it") : Optional.empty();
+    public Optional<String> check(String memberUri, String key) {
+        ManagedChannel channel = channels.computeIfAbsent(NodeChannels.address(memberUri), connect);
+        try {
+            return Optional.of(
+                    ShardGrpc.newBlockingStub(NodeChannels.toMember(channel, memberUri))
+                            .withDeadlineAfter(CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                            .checkStore(CheckStoreRequest.newBuilder().setKey(key).build())
+                            .getProblem());
+        } catch (StatusRuntimeException failed) {
+            return failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+                    ? Optional.of("its version does not support them; upgrade it")
+                    : Optional.empty();
+        }
     }
-}
 
-@Override public void close() { channels.values().forEach(ManagedChannel::shutdownNow);
+    @Override
+    public void close() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
     }
 
     private static final class Call

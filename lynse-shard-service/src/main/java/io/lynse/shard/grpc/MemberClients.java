@@ -1,12 +1,11 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.shard.upload.StoreCheck;
-
 import io.grpc.ManagedChannel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.shard.replica.GroupMetadata;
 import io.lynse.shard.replica.ReplicationPeers;
 import io.lynse.shard.snapshot.RemoteSnapshotSources;
+import io.lynse.shard.upload.StoreCheck;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,9 +30,11 @@ public final class MemberClients implements AutoCloseable {
         return peers;
     }
 
-    public StoreCheck storeCheck() { return peers; }
+    public StoreCheck storeCheck() {
+        return peers;
+    }
 
-public GroupMetadata metadata() {
+    public GroupMetadata metadata() {
         return metadata;
     }
 

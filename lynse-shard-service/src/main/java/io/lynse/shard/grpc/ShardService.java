@@ -1,8 +1,5 @@
 package io.lynse.shard.grpc;
 
-import io.lynse.wire.v1.CheckStoreRequest;
-import io.lynse.wire.v1.CheckStoreReply;
-
 import io.grpc.stub.StreamObserver;
 import io.lynse.engine.Engine;
 import io.lynse.engine.catalog.Catalog;
@@ -45,6 +42,8 @@ import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
 import io.lynse.wire.v1.BatchSearchReply;
 import io.lynse.wire.v1.BatchSearchRequest;
+import io.lynse.wire.v1.CheckStoreReply;
+import io.lynse.wire.v1.CheckStoreRequest;
 import io.lynse.wire.v1.CheckpointReply;
 import io.lynse.wire.v1.CheckpointRequest;
 import io.lynse.wire.v1.Chunk;
@@ -354,11 +353,19 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     }
 
     @Override
-public void checkStore(CheckStoreRequest request, StreamObserver<CheckStoreReply> reply) {
-Replies.respond(Replies.toleratingCancel(reply), () -> CheckStoreReply.newBuilder().setProblem(streams == null ? "it does not store log streams" : streams.checkStore(request.getKey())).build());
-}
+    public void checkStore(CheckStoreRequest request, StreamObserver<CheckStoreReply> reply) {
+        Replies.respond(
+                Replies.toleratingCancel(reply),
+                () ->
+                        CheckStoreReply.newBuilder()
+                                .setProblem(
+                                        streams == null
+                                                ? "it does not store log streams"
+                                                : streams.checkStore(request.getKey()))
+                                .build());
+    }
 
-private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {
+    private UploadCheckpointReply uploadReply(UploadCheckpointRequest request) {
         if (uploader == null) throw CheckpointUploader.noStore();
         // A strong read rejects a deposed primary, which could lack acknowledged writes.
         member.read(Fences.fence(request.getFence()), Consistency.STRONG, Deadlines.current());

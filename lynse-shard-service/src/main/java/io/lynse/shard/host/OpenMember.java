@@ -1,7 +1,5 @@
 package io.lynse.shard.host;
 
-import io.lynse.shard.upload.BlockUploader;
-
 import io.lynse.engine.Engine;
 import io.lynse.model.Deadline;
 import io.lynse.shard.grpc.MemberEndpoint;
@@ -12,6 +10,7 @@ import io.lynse.shard.replica.ReplicaRebuild;
 import io.lynse.shard.restore.ManifestInstaller;
 import io.lynse.shard.snapshot.CatchUp;
 import io.lynse.shard.stream.ReplicaStreams;
+import io.lynse.shard.upload.BlockUploader;
 import io.lynse.shard.upload.CheckpointUploader;
 
 import org.slf4j.Logger;
@@ -27,7 +26,7 @@ record OpenMember(
         Engine engine,
         MemberDriver driver,
         CheckpointUploader uploader,
-BlockUploader blocks,
+        BlockUploader blocks,
         MemberEndpoint endpoint,
         MemberMetrics metrics) {
 
@@ -92,8 +91,15 @@ BlockUploader blocks,
                             uploader,
                             endpoint::staleCalls,
                             HostMetrics.tags(name));
-            var blocks = BlockUploader.start(shared.uploads, engine, membership, driver, uploader, shared.clients.storeCheck());
-return new OpenMember(name, engine, driver, uploader, blocks, endpoint, metrics);
+            var blocks =
+                    BlockUploader.start(
+                            shared.uploads,
+                            engine,
+                            membership,
+                            driver,
+                            uploader,
+                            shared.clients.storeCheck());
+            return new OpenMember(name, engine, driver, uploader, blocks, endpoint, metrics);
         } catch (IOException | RuntimeException | Error failure) {
             engine.close();
             throw failure;
@@ -105,7 +111,9 @@ return new OpenMember(name, engine, driver, uploader, blocks, endpoint, metrics)
         try (engine;
                 endpoint) {
             // Closing the driver completes the writes and reads that wait for other members.
-            try (driver; uploader; blocks) {
+            try (driver;
+                    uploader;
+                    blocks) {
                 endpoint.stop(CALL_GRACE_PERIOD);
             }
             while (!endpoint.awaitIdle(Deadline.after(WARNING_INTERVAL))) {

@@ -25,7 +25,9 @@ public final class StreamServiceMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         bindStorage(registry);
-        bindQueries(registry); new SegmentCacheMetrics(services).bindTo(registry); }
+        bindQueries(registry);
+        new SegmentCacheMetrics(services).bindTo(registry);
+    }
 
     private void bindStorage(MeterRegistry registry) {
         StreamCounters counters = services.storageCounters();

@@ -1,19 +1,19 @@
 package io.lynse.shard.stream;
 
-import java.io.IOException;
-import java.io.InputStream;
-import org.jspecify.annotations.Nullable;
-import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.objectstore.store.ObjectStoreException;
-
 import io.lynse.engine.Engine;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.streams.StreamDataset;
 
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +24,10 @@ import java.util.Optional;
 public final class ReplicaStreams {
     private final Engine engine;
     private final ShardQueryExecutor executor;
-private final @Nullable ObjectStore store;
+    private final @Nullable ObjectStore store;
 
-    ReplicaStreams(Engine engine, ShardQueryExecutor executor, @Nullable ObjectStore store) { this.store = store;
+    ReplicaStreams(Engine engine, ShardQueryExecutor executor, @Nullable ObjectStore store) {
+        this.store = store;
         this.engine = engine;
         this.executor = executor;
     }
@@ -71,25 +72,26 @@ private final @Nullable ObjectStore store;
     }
 
     /**
- * Returns why this replica could not read a remote block, or the empty string. Blocks.
- *
- * @param key an object to open, or empty to check only that a store is configured
- */
-public String checkStore(String key) {
-    if (store == null) return "it has no object store; configure the same store on every node";
-    if (key.isEmpty()) return "";
-    try (InputStream in = store.get(key, 0, 1)) {
-        return in.read() < 0 ? store.locate(key) + " is empty" : "";
-    } catch (ObjectStoreException failed) {
-        return failed.failure() == ObjectStoreException.StoreFailure.MISSING
-            ? store.locate(key) + " does not exist for it; configure the same store on every node"
-            : String.valueOf(failed.getMessage());
-    } catch (IOException | IllegalArgumentException failed) {
-        return failed.toString();
+     * Returns why this replica could not read a remote block, or the empty string. Blocks.
+     *
+     * @param key an object to open, or empty to check only that a store is configured
+     */
+    public String checkStore(String key) {
+        if (store == null) return "it has no object store; configure the same store on every node";
+        if (key.isEmpty()) return "";
+        try (InputStream in = store.get(key, 0, 1)) {
+            return in.read() < 0 ? store.locate(key) + " is empty" : "";
+        } catch (ObjectStoreException failed) {
+            return failed.failure() == ObjectStoreException.StoreFailure.MISSING
+                    ? store.locate(key)
+                            + " does not exist for it; configure the same store on every node"
+                    : String.valueOf(failed.getMessage());
+        } catch (IOException | IllegalArgumentException failed) {
+            return failed.toString();
+        }
     }
-}
 
-private StreamDataset events() {
+    private StreamDataset events() {
         return engine.storage().requireStore().dataset(StreamDataset.class);
     }
 }

@@ -1,12 +1,8 @@
 package io.lynse.shard.stream;
 
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import io.lynse.objectstore.store.ObjectStore;
-import io.lynse.objectstore.store.ConfiguredStore;
-import io.lynse.streams.remote.SegmentCache;
-
 import io.lynse.engine.Engine;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
 import io.lynse.query.execution.ShardQueryStats;
@@ -15,7 +11,12 @@ import io.lynse.streams.StreamFormat;
 import io.lynse.streams.StreamResources;
 import io.lynse.streams.StreamSettings;
 import io.lynse.streams.flush.StreamCounters;
+import io.lynse.streams.remote.SegmentCache;
 import io.lynse.streams.segment.Compression;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
 
 /** The stream storage resources and the query executor that all replicas of a process share. */
 public final class StreamServices implements AutoCloseable {
@@ -30,14 +31,25 @@ public final class StreamServices implements AutoCloseable {
 
     private static final String CACHE_DIRECTORY = "segment-cache";
 
-private final @Nullable ObjectStore store;
-private final StreamResources resources;
+    private final @Nullable ObjectStore store;
+    private final StreamResources resources;
     private final ShardQueryExecutor executor;
 
+    /** Creates services that cannot read remote blocks. */
+    public StreamServices(Options options) {
+        this(options, ConfiguredStore.NONE, Path.of(""));
+    }
+
     /** Does no I/O, because the data directory may not be locked yet. */
-public StreamServices(Options options, ConfiguredStore configured, Path dataDirectory) {
-store = configured.store().orElse(null);
-resources = new StreamResources(StreamSettings.defaults(options.compression()), new SegmentCache(store, dataDirectory.resolve(CACHE_DIRECTORY), configured.cacheBytes()));
+    public StreamServices(Options options, ConfiguredStore configured, Path dataDirectory) {
+        store = configured.store().orElse(null);
+        resources =
+                new StreamResources(
+                        StreamSettings.defaults(options.compression()),
+                        new SegmentCache(
+                                store,
+                                dataDirectory.resolve(CACHE_DIRECTORY),
+                                configured.cacheBytes()));
         executor = new ShardQueryExecutor(ShardQuerySettings.defaults(options.cacheBytesMax()));
     }
 
@@ -59,9 +71,11 @@ resources = new StreamResources(StreamSettings.defaults(options.compression()), 
         return resources.memtableBytes();
     }
 
-    public SegmentCache.CacheStats cacheStats() { return resources.cacheStats(); }
+    public SegmentCache.CacheStats cacheStats() {
+        return resources.cacheStats();
+    }
 
-public ShardQueryStats queryStats() {
+    public ShardQueryStats queryStats() {
         return executor.stats();
     }
 

@@ -6,7 +6,7 @@ import io.lynse.storage.resource.TaskPool;
 /** The object store and the upload threads that all members of a process share. */
 public final class UploadResources implements AutoCloseable {
     private static final int UPLOAD_THREADS = 3;
-private static final int BLOCK_UPLOAD_THREADS = 2;
+    private static final int BLOCK_UPLOAD_THREADS = 2;
 
     final ConfiguredStore store;
 
@@ -15,8 +15,8 @@ private static final int BLOCK_UPLOAD_THREADS = 2;
 
     final TaskPool uploads = TaskPool.fixed("lynse-upload", UPLOAD_THREADS);
 
-/** A separate pool, so that a backlog of log blocks does not delay checkpoints. */
-final TaskPool blockUploads = TaskPool.fixed("lynse-block-upload", BLOCK_UPLOAD_THREADS);
+    /** A separate pool, so that a backlog of log blocks does not delay checkpoints. */
+    final TaskPool blockUploads = TaskPool.fixed("lynse-block-upload", BLOCK_UPLOAD_THREADS);
 
     /** Creates the resources. Without a store, no thread is ever started. */
     public UploadResources(ConfiguredStore store) {
@@ -28,6 +28,6 @@ final TaskPool blockUploads = TaskPool.fixed("lynse-block-upload", BLOCK_UPLOAD_
     public void close() {
         timer.close();
         uploads.close();
-blockUploads.close();
+        blockUploads.close();
     }
 }

@@ -1,14 +1,13 @@
 package io.lynse.streams.block;
 
-import io.lynse.streams.remote.RemoteSegment;
-import io.lynse.streams.remote.SegmentCache;
-import io.lynse.streams.segment.SegmentObject;
-import io.lynse.streams.segment.SegmentDescription;
-import io.lynse.streams.segment.EventHash;
-
 import io.lynse.query.source.BatchChunk;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.remote.RemoteSegment;
+import io.lynse.streams.remote.SegmentCache;
+import io.lynse.streams.segment.EventHash;
+import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,9 @@ public record EventBlock(
         long lastArrivalMillis,
         long rawBytes,
         boolean sealed,
-        List<StoredSegment> segments, List<RemoteSegment> remote, EventBuffer buffer) {
+        List<StoredSegment> segments,
+        List<RemoteSegment> remote,
+        EventBuffer buffer) {
 
     static EventBlock empty(String stream, long firstSequence, long arrivalMillis) {
         return new EventBlock(
@@ -43,15 +44,24 @@ public record EventBlock(
                 arrivalMillis,
                 0,
                 false,
-                List.of(), List.of(), EventBuffer.EMPTY);
+                List.of(),
+                List.of(),
+                EventBuffer.EMPTY);
     }
 
     static EventBlock open(
-            String stream, StreamManifest.ListedBlock listed, StreamDirectory directory, SegmentCache cache) {
+            String stream,
+            StreamManifest.ListedBlock listed,
+            StreamDirectory directory,
+            SegmentCache cache) {
         List<StoredSegment> segments =
                 listed.segments().stream().map(each -> new StoredSegment(directory, each)).toList();
         segments.forEach(StoredSegment::checkLength);
-        long rawBytes = segments.stream().mapToLong(each -> each.description().rawBytes()).sum() + listed.objects().stream().mapToLong(each -> each.description().rawBytes()).sum();
+        long rawBytes =
+                segments.stream().mapToLong(each -> each.description().rawBytes()).sum()
+                        + listed.objects().stream()
+                                .mapToLong(each -> each.description().rawBytes())
+                                .sum();
         return new EventBlock(
                 stream,
                 listed.firstSequence(),
@@ -59,7 +69,9 @@ public record EventBlock(
                 listed.lastArrivalMillis(),
                 rawBytes,
                 listed.sealed(),
-                segments, remoteSegments(listed.objects(), cache), EventBuffer.EMPTY);
+                segments,
+                remoteSegments(listed.objects(), cache),
+                EventBuffer.EMPTY);
     }
 
     /** Adds a batch, and seals the block if it then has {@code rawBytesMax} bytes. */
@@ -72,7 +84,9 @@ public record EventBlock(
                 Math.max(lastArrivalMillis, arrivalMillis),
                 bytes,
                 bytes >= rawBytesMax,
-                segments, remote, buffer.with(batch));
+                segments,
+                remote,
+                buffer.with(batch));
     }
 
     EventBlock seal() {
@@ -82,7 +96,10 @@ public record EventBlock(
                 firstArrivalMillis,
                 lastArrivalMillis,
                 rawBytes,
-                true, segments, remote, buffer);
+                true,
+                segments,
+                remote,
+                buffer);
     }
 
     /** Replaces the oldest buffered events by the segment that contains them. */
@@ -101,15 +118,7 @@ public record EventBlock(
     }
 
     /** Replaces all events by their copy in the object store. */
-EventBlock withRemote(List<SegmentObject> objects, SegmentCache cache) {
-    return new EventBlock(stream, firstSequence, firstArrivalMillis, lastArrivalMillis, rawBytes, sealed, List.of(), remoteSegments(objects, cache), EventBuffer.EMPTY);
-}
-
-private static List<RemoteSegment> remoteSegments(List<SegmentObject> objects, SegmentCache cache) {
-    return objects.stream().map(each -> new RemoteSegment(cache, each)).toList();
-}
-
-private EventBlock with(List<StoredSegment> newSegments, EventBuffer newBuffer) {
+    EventBlock withRemote(List<SegmentObject> objects, SegmentCache cache) {
         return new EventBlock(
                 stream,
                 firstSequence,
@@ -117,36 +126,66 @@ private EventBlock with(List<StoredSegment> newSegments, EventBuffer newBuffer) 
                 lastArrivalMillis,
                 rawBytes,
                 sealed,
-                List.copyOf(newSegments), remote, newBuffer);
+                List.of(),
+                remoteSegments(objects, cache),
+                EventBuffer.EMPTY);
     }
 
-    public boolean isRemote() { return !remote.isEmpty(); }
+    private static List<RemoteSegment> remoteSegments(
+            List<SegmentObject> objects, SegmentCache cache) {
+        return objects.stream().map(each -> new RemoteSegment(cache, each)).toList();
+    }
 
-public List<SegmentObject> objects() { return remote.stream().map(RemoteSegment::object).toList(); }
+    private EventBlock with(List<StoredSegment> newSegments, EventBuffer newBuffer) {
+        return new EventBlock(
+                stream,
+                firstSequence,
+                firstArrivalMillis,
+                lastArrivalMillis,
+                rawBytes,
+                sealed,
+                List.copyOf(newSegments),
+                remote,
+                newBuffer);
+    }
 
-/** Returns the descriptions of the local or the remote segments. */
-List<SegmentDescription> descriptions() {
-    return isRemote() ? remote.stream().map(each -> each.object().description()).toList() : segments.stream().map(StoredSegment::description).toList();
-}
+    public boolean isRemote() {
+        return !remote.isEmpty();
+    }
 
-long events() { return buffer.events() + descriptions().stream().mapToLong(SegmentDescription::events).sum(); }
+    public List<SegmentObject> objects() {
+        return remote.stream().map(RemoteSegment::object).toList();
+    }
 
-/** Returns the sum of the {@link EventHash} of all events. Reads the memtable, but no file. */
-long eventHash() {
-    long sum = descriptions().stream().mapToLong(SegmentDescription::eventHash).sum();
-    for (BatchChunk.Numbered each : buffer.batches()) sum += EventHash.sum(each.firstSequence(), each.batch());
-    return sum;
-}
+    /** Returns the descriptions of the local or the remote segments. */
+    List<SegmentDescription> descriptions() {
+        return isRemote()
+                ? remote.stream().map(each -> each.object().description()).toList()
+                : segments.stream().map(StoredSegment::description).toList();
+    }
 
-/** Returns whether the objects have the same events as this block. */
-public boolean hasEventsOf(List<SegmentObject> objects) {
-    List<SegmentDescription> others = objects.stream().map(SegmentObject::description).toList();
-    return others.stream().mapToLong(SegmentDescription::events).sum() == events()
-        && others.stream().mapToLong(SegmentDescription::rawBytes).sum() == rawBytes
-        && others.stream().mapToLong(SegmentDescription::eventHash).sum() == eventHash();
-}
+    long events() {
+        return buffer.events()
+                + descriptions().stream().mapToLong(SegmentDescription::events).sum();
+    }
 
-/** Returns the manifest's form of a block that has no buffered events. */
+    /** Returns the sum of the {@link EventHash} of all events. Reads the memtable, but no file. */
+    long eventHash() {
+        long sum = descriptions().stream().mapToLong(SegmentDescription::eventHash).sum();
+        for (BatchChunk.Numbered each : buffer.batches())
+            sum += EventHash.sum(each.firstSequence(), each.batch());
+        return sum;
+    }
+
+    /** Returns whether the objects have the same events as this block. */
+    public boolean hasEventsOf(List<SegmentObject> objects) {
+        List<SegmentDescription> others = objects.stream().map(SegmentObject::description).toList();
+        return others.stream().mapToLong(SegmentDescription::events).sum() == events()
+                && others.stream().mapToLong(SegmentDescription::rawBytes).sum() == rawBytes
+                && others.stream().mapToLong(SegmentDescription::eventHash).sum() == eventHash();
+    }
+
+    /** Returns the manifest's form of a block that has no buffered events. */
     public StreamManifest.ListedBlock listed() {
         if (!buffer.isEmpty()) throw new IllegalStateException("the block is not flushed");
         return new StreamManifest.ListedBlock(
@@ -154,7 +193,8 @@ public boolean hasEventsOf(List<SegmentObject> objects) {
                 firstArrivalMillis,
                 lastArrivalMillis,
                 sealed,
-                segments.stream().map(StoredSegment::listed).toList(), objects());
+                segments.stream().map(StoredSegment::listed).toList(),
+                objects());
     }
 
     /** Returns why one of the segments is corrupt, or null. */

@@ -1,19 +1,15 @@
 package io.lynse.streams.block;
 
-import java.util.function.Predicate;
-import io.lynse.streams.remote.RemoteSegment;
-
 import com.dynatrace.hash4j.hashing.Hashing;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.cluster.Lsn;
-import io.lynse.query.source.BatchChunk;
 import io.lynse.query.source.EventChunk;
 import io.lynse.query.source.EventSnapshot;
 import io.lynse.query.source.StreamSummary;
 import io.lynse.storage.dataset.RowChecksum;
-import io.lynse.streams.segment.EventHash;
+import io.lynse.streams.remote.RemoteSegment;
 import io.lynse.streams.segment.SegmentDescription;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +22,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The streams of a replica between two entries. It retains their segments until it is closed. */
 public final class StreamSnapshot implements EventSnapshot {
@@ -100,11 +97,13 @@ public final class StreamSnapshot implements EventSnapshot {
         for (EventBlock block : blocks) {
             buffered += block.buffer().events();
             rawBytes += block.rawBytes();
-            
+
             minTime = Math.min(minTime, block.buffer().minTimeNanos());
             maxTime = Math.max(maxTime, block.buffer().maxTimeNanos());
             oldestArrival = Math.min(oldestArrival, block.lastArrivalMillis());
-            for (SegmentDescription file : block.descriptions()) { segments++; stored += file.events();
+            for (SegmentDescription file : block.descriptions()) {
+                segments++;
+                stored += file.events();
                 storedBytes += file.bytes();
                 minTime = Math.min(minTime, file.minTimeNanos());
                 maxTime = Math.max(maxTime, file.maxTimeNanos());
@@ -126,12 +125,19 @@ public final class StreamSnapshot implements EventSnapshot {
     @Override
     public List<EventChunk> chunks(
             String stream, long minTimeNanos, long maxTimeNanos, long afterSequence) {
-        Predicate<SegmentDescription> inRange = file -> file.lastSequence() > afterSequence && file.maxTimeNanos() >= minTimeNanos && file.minTimeNanos() <= maxTimeNanos;
-var chunks = new ArrayList<EventChunk>();
-var remote = new ArrayList<RemoteSegment>();
+        Predicate<SegmentDescription> inRange =
+                file ->
+                        file.lastSequence() > afterSequence
+                                && file.maxTimeNanos() >= minTimeNanos
+                                && file.minTimeNanos() <= maxTimeNanos;
+        var chunks = new ArrayList<EventChunk>();
+        var remote = new ArrayList<RemoteSegment>();
         for (EventBlock block : blocksByStream.getOrDefault(stream, List.of())) {
-            for (RemoteSegment segment : block.remote()) { if (inRange.test(segment.object().description())) remote.add(segment); }
-for (StoredSegment segment : block.segments()) { if (!inRange.test(segment.description())) continue;
+            for (RemoteSegment segment : block.remote()) {
+                if (inRange.test(segment.object().description())) remote.add(segment);
+            }
+            for (StoredSegment segment : block.segments()) {
+                if (!inRange.test(segment.description())) continue;
                 String corruption = segment.corruption();
                 if (corruption != null) {
                     throw unavailable(
@@ -148,7 +154,7 @@ for (StoredSegment segment : block.segments()) { if (!inRange.test(segment.descr
             chunks.addAll(block.buffer().chunksAfter(afterSequence));
         }
         chunks.addAll(0, RemoteSegment.chunks(remote));
-chunks.removeIf(
+        chunks.removeIf(
                 chunk ->
                         chunk.lastSequence() <= afterSequence
                                 || chunk.maxTimeNanos() < minTimeNanos
@@ -168,7 +174,7 @@ chunks.removeIf(
             for (EventBlock block : stream.getValue()) {
                 if (block.corruption() != null) return null;
                 events += block.events();
-hash.putLong(block.firstSequence())
+                hash.putLong(block.firstSequence())
                         .putLong(block.firstArrivalMillis())
                         .putLong(block.lastArrivalMillis())
                         .putBoolean(block.sealed())

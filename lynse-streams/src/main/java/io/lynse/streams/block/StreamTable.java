@@ -1,9 +1,5 @@
 package io.lynse.streams.block;
 
-import io.lynse.streams.remote.RemoteSegment;
-import io.lynse.streams.remote.SegmentCache;
-import io.lynse.streams.segment.SegmentObject;
-
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.query.event.EventBatch;
@@ -13,6 +9,9 @@ import io.lynse.query.source.EventSource;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.streams.commit.StreamDirectory;
 import io.lynse.streams.commit.StreamManifest;
+import io.lynse.streams.remote.RemoteSegment;
+import io.lynse.streams.remote.SegmentCache;
+import io.lynse.streams.segment.SegmentObject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The applied state of all streams of a replica. The apply thread appends and expires events, and makes blocks remote.
- * Flushes and merges change only where the events are stored. Thread-safe.
+ * The applied state of all streams of a replica. The apply thread appends and expires events, and
+ * makes blocks remote. Flushes and merges change only where the events are stored. Thread-safe.
  *
  * <p>Each stream is an immutable list of immutable blocks, so a snapshot copies only the map.
  */
@@ -44,7 +43,7 @@ public final class StreamTable implements AutoCloseable {
     private static final AtomicLong VERSIONS = new AtomicLong();
 
     private final SegmentCache cache;
-private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
+    private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
     // For each stream, the last entry whose expiry was applied ahead of skipped entries.
     private final Map<String, Lsn> expiredAhead = new HashMap<>();
     private Lsn changed;
@@ -59,7 +58,9 @@ private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
     /**
      * @param manifest the last commit, or null if there is none
      */
-    public StreamTable(StreamDirectory directory, SegmentCache cache, @Nullable StreamManifest manifest) { this.cache = cache;
+    public StreamTable(
+            StreamDirectory directory, SegmentCache cache, @Nullable StreamManifest manifest) {
+        this.cache = cache;
         changed = manifest == null ? Lsn.NONE : manifest.lsn();
         if (manifest == null) return;
         lastSequence = manifest.lastSequence();
@@ -120,38 +121,43 @@ private final TreeMap<String, List<EventBlock>> streams = new TreeMap<>();
     }
 
     /** Seals the open blocks whose first event arrived at or before the given time. */
-public synchronized void seal(Lsn lsn, long arrivalMillis) {
-    requireOpen();
-    if (sealBlocksOpenSince(arrivalMillis)) onEventsChanged(lsn);
-}
+    public synchronized void seal(Lsn lsn, long arrivalMillis) {
+        requireOpen();
+        if (sealBlocksOpenSince(arrivalMillis)) onEventsChanged(lsn);
+    }
 
-/** Returns whether a block was sealed. */
-private boolean sealBlocksOpenSince(long arrivalMillis) { if (oldestOpenArrivalMillis > arrivalMillis) return false;
-boolean sealed = false;
+    /** Returns whether a block was sealed. */
+    private boolean sealBlocksOpenSince(long arrivalMillis) {
+        if (oldestOpenArrivalMillis > arrivalMillis) return false;
+        boolean sealed = false;
         oldestOpenArrivalMillis = Long.MAX_VALUE;
         for (List<EventBlock> blocks : List.copyOf(streams.values())) {
             if (blocks.isEmpty() || blocks.getLast().sealed()) continue;
             EventBlock open = blocks.getLast();
             if (open.firstArrivalMillis() <= arrivalMillis) {
                 replace(open, open.seal());
-sealed = true;
+                sealed = true;
             } else {
                 oldestOpenArrivalMillis =
-                        Math.min(oldestOpenArrivalMillis, open.firstArrivalMillis()); } } return sealed; }
-
-/** Replaces the segments and the memtable of a local block by objects with the same events. */
-public void makeRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects) {
-    EventBlock local;
-    synchronized (this) {
-        requireOpen();
-        local = currentIfLocal(block); // a flush or a merge may have changed its segments
-        if (local == null) return;
-        replace(local, local.withRemote(objects, cache));
-        addBufferedBytes(-local.buffer().heapBytes());
-        onEventsChanged(lsn);
+                        Math.min(oldestOpenArrivalMillis, open.firstArrivalMillis());
+            }
+        }
+        return sealed;
     }
-    local.segments().forEach(StoredSegment::release);
-}
+
+    /** Replaces the segments and the memtable of a local block by objects with the same events. */
+    public void makeRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects) {
+        EventBlock local;
+        synchronized (this) {
+            requireOpen();
+            local = currentIfLocal(block); // a flush or a merge may have changed its segments
+            if (local == null) return;
+            replace(local, local.withRemote(objects, cache));
+            addBufferedBytes(-local.buffer().heapBytes());
+            onEventsChanged(lsn);
+        }
+        local.segments().forEach(StoredSegment::release);
+    }
 
     /**
      * Drops the matching blocks, and the streams that then have none.
@@ -202,7 +208,7 @@ public void makeRemote(Lsn lsn, EventBlock block, List<SegmentObject> objects) {
 
     private static Set<Long> release(List<EventBlock> expired) {
         expired.forEach(block -> block.segments().forEach(StoredSegment::release));
-expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
+        expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
         return expired.stream().map(EventBlock::firstSequence).collect(Collectors.toSet());
     }
 
@@ -223,7 +229,8 @@ expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
     }
 
     /**
-     * Replaces the inputs of a merge, unless the block has expired or is remote. The caller retains the inputs.
+     * Replaces the inputs of a merge, unless the block has expired or is remote. The caller retains
+     * the inputs.
      */
     public synchronized void publishMerge(
             EventBlock block, List<StoredSegment> inputs, StoredSegment merged) {
@@ -235,11 +242,14 @@ expired.forEach(block -> block.remote().forEach(RemoteSegment::onExpired));
         revision++;
     }
 
-    private @Nullable EventBlock currentIfLocal(EventBlock block) { return findLocal(block.stream(), block.firstSequence()); }
+    private @Nullable EventBlock currentIfLocal(EventBlock block) {
+        return findLocal(block.stream(), block.firstSequence());
+    }
 
-/** Returns a block without retaining its segments, or null if it has expired or is remote. */
-public synchronized @Nullable EventBlock findLocal(String stream, long firstSequence) {
-for (EventBlock each : streams.getOrDefault(stream, List.of()).reversed()) { if (each.firstSequence() == firstSequence) return each.isRemote() ? null : each;
+    /** Returns a block without retaining its segments, or null if it has expired or is remote. */
+    public synchronized @Nullable EventBlock findLocal(String stream, long firstSequence) {
+        for (EventBlock each : streams.getOrDefault(stream, List.of()).reversed()) {
+            if (each.firstSequence() == firstSequence) return each.isRemote() ? null : each;
         }
         return null;
     }

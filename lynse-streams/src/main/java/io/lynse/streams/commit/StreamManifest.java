@@ -1,10 +1,9 @@
 package io.lynse.streams.commit;
 
-import io.lynse.streams.segment.SegmentObject;
-
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.streams.segment.SegmentDescription;
+import io.lynse.streams.segment.SegmentObject;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +32,8 @@ import java.util.zip.CRC32C;
  * object   = key(length as a short, then modified UTF-8) {@link SegmentDescription}
  * </pre>
  *
- * Other numbers are longs. The checksum covers all bytes before it. Version 1 has no object lists. It is written whenever no block is remote, so that older builds can open the manifest.
+ * Other numbers are longs. The checksum covers all bytes before it. Version 1 has no object lists.
+ * It is written whenever no block is remote, so that older builds can open the manifest.
  *
  * @param lsn the manifest contains every entry up to this LSN, and no later one
  */
@@ -43,12 +43,13 @@ public record StreamManifest(
     public record ListedStream(String name, List<ListedBlock> blocks) {}
 
     /** A local block has only segments, and a remote block has only objects. */
-public record ListedBlock(
+    public record ListedBlock(
             long firstSequence,
             long firstArrivalMillis,
             long lastArrivalMillis,
             boolean sealed,
-            List<ListedSegment> segments, List<SegmentObject> objects) {}
+            List<ListedSegment> segments,
+            List<SegmentObject> objects) {}
 
     /**
      * A segment file.
@@ -68,7 +69,7 @@ public record ListedBlock(
 
     private static final byte[] MAGIC = "LYNSESTM".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_LOCAL = 1;
-private static final int VERSION_REMOTE = 2;
+    private static final int VERSION_REMOTE = 2;
 
     public Stream<ListedBlock> blocks() {
         return streams.stream().flatMap(stream -> stream.blocks.stream());
@@ -83,7 +84,7 @@ private static final int VERSION_REMOTE = 2;
         var out = new DataOutputStream(bytes);
         out.write(MAGIC);
         boolean hasRemote = blocks().anyMatch(block -> !block.objects.isEmpty());
-out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
+        out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
         out.writeLong(generation);
         out.writeLong(lsn.value());
         out.writeLong(lastSequence);
@@ -97,7 +98,8 @@ out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
         return bytes.toByteArray();
     }
 
-    private static void write(ListedBlock block, boolean withObjects, DataOutputStream out) throws IOException {
+    private static void write(ListedBlock block, boolean withObjects, DataOutputStream out)
+            throws IOException {
         out.writeLong(block.firstSequence);
         out.writeLong(block.firstArrivalMillis);
         out.writeLong(block.lastArrivalMillis);
@@ -105,10 +107,14 @@ out.writeInt(hasRemote ? VERSION_REMOTE : VERSION_LOCAL);
         out.writeInt(block.segments.size());
         for (ListedSegment segment : block.segments) {
             out.writeLong(segment.id);
-            segment.description.writeTo(out); }
-if (!withObjects) return;
-out.writeInt(block.objects.size());
-for (SegmentObject object : block.objects) { out.writeUTF(object.key()); object.description().writeTo(out); }
+            segment.description.writeTo(out);
+        }
+        if (!withObjects) return;
+        out.writeInt(block.objects.size());
+        for (SegmentObject object : block.objects) {
+            out.writeUTF(object.key());
+            object.description().writeTo(out);
+        }
     }
 
     /**
@@ -132,7 +138,9 @@ for (SegmentObject object : block.objects) { out.writeUTF(object.key()); object.
                             + file
                             + " has format version "
                             + version
-                            + ", but this build supports versions up to " + VERSION_REMOTE + "; run a newer version of Lynse");
+                            + ", but this build supports versions up to "
+                            + VERSION_REMOTE
+                            + "; run a newer version of Lynse");
         }
         long generation = in.readLong();
         var lsn = new Lsn(in.readLong());
@@ -141,13 +149,15 @@ for (SegmentObject object : block.objects) { out.writeUTF(object.key()); object.
         for (int remaining = in.readInt(); remaining > 0; remaining--) {
             String name = in.readUTF();
             var blocks = new ArrayList<ListedBlock>();
-            for (int count = in.readInt(); count > 0; count--) blocks.add(readBlock(in, version == VERSION_REMOTE));
+            for (int count = in.readInt(); count > 0; count--)
+                blocks.add(readBlock(in, version == VERSION_REMOTE));
             streams.add(new ListedStream(name, blocks));
         }
         return new StreamManifest(generation, lsn, lastSequence, streams);
     }
 
-    private static ListedBlock readBlock(DataInputStream in, boolean withObjects) throws IOException {
+    private static ListedBlock readBlock(DataInputStream in, boolean withObjects)
+            throws IOException {
         long firstSequence = in.readLong();
         long firstArrivalMillis = in.readLong();
         long lastArrivalMillis = in.readLong();
@@ -157,8 +167,11 @@ for (SegmentObject object : block.objects) { out.writeUTF(object.key()); object.
             segments.add(new ListedSegment(in.readLong(), SegmentDescription.readFrom(in)));
         }
         var objects = new ArrayList<SegmentObject>();
-for (int count = withObjects ? in.readInt() : 0; count > 0; count--) { objects.add(new SegmentObject(in.readUTF(), SegmentDescription.readFrom(in))); }
-return new ListedBlock(firstSequence, firstArrivalMillis, lastArrivalMillis, sealed, segments, objects);
+        for (int count = withObjects ? in.readInt() : 0; count > 0; count--) {
+            objects.add(new SegmentObject(in.readUTF(), SegmentDescription.readFrom(in)));
+        }
+        return new ListedBlock(
+                firstSequence, firstArrivalMillis, lastArrivalMillis, sealed, segments, objects);
     }
 
     private static int checksum(byte[] bytes, int length) {

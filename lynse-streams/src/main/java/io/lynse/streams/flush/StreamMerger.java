@@ -1,13 +1,12 @@
 package io.lynse.streams.flush;
 
-import org.jspecify.annotations.Nullable;
-
 import io.lynse.storage.resource.TaskGroup;
 import io.lynse.streams.block.EventBlock;
 import io.lynse.streams.block.StoredSegment;
 import io.lynse.streams.block.StreamTable;
 import io.lynse.streams.segment.SegmentDescription;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,14 +56,16 @@ public final class StreamMerger implements AutoCloseable {
     }
 
     /** Returns whether the block has no merge ahead. No merge runs while the disk is full. */
-public boolean isDone(EventBlock block) { return paused.getAsBoolean() || choose(block) == null; }
+    public boolean isDone(EventBlock block) {
+        return paused.getAsBoolean() || choose(block) == null;
+    }
 
-private @Nullable MergeChoice choose(EventBlock block) {
-long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
-return MergeChoice.choose(sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
-}
+    private @Nullable MergeChoice choose(EventBlock block) {
+        long[] sizes = block.segments().stream().mapToLong(this::size).toArray();
+        return MergeChoice.choose(sizes, smallBytes, block.sealed() && block.buffer().isEmpty());
+    }
 
-private void mergeNext() {
+    private void mergeNext() {
         requested.set(false);
         if (paused.getAsBoolean()) return;
         for (EventBlock block : table.blocks()) {

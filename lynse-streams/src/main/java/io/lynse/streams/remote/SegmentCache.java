@@ -93,7 +93,7 @@ public final class SegmentCache implements AutoCloseable {
         downloads = new SegmentDownloads(store);
         this.directory = directory;
         this.bytesMax = store == null ? 0 : bytesMax;
-cleaned = store == null;
+        cleaned = store == null;
     }
 
     /** Returns the cache of a process that has no object store. It never accesses the disk. */
@@ -192,7 +192,8 @@ cleaned = store == null;
         synchronized (this) {
             bypasses++;
         }
-        return new UncachedChunk(ScanWait.await(start(() -> downloads.read(object, offset, bytes))));
+        return new UncachedChunk(
+                ScanWait.await(start(() -> downloads.read(object, offset, bytes))));
     }
 
     private <T> CompletableFuture<T> start(Supplier<T> io) {

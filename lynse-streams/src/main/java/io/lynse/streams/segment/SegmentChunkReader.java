@@ -18,14 +18,16 @@ import java.util.Map;
 final class SegmentChunkReader implements ChunkReader {
     private final SegmentChunk chunk;
     private final SegmentFile file;
-private final Runnable onClose;
+    private final Runnable onClose;
     private final ByteSink line = new ByteSink();
     private @Nullable ChunkDecoder decoder;
     private long @Nullable [] times;
     private long @Nullable [] sequences;
-private boolean closed;
+    private boolean closed;
 
-    SegmentChunkReader(SegmentChunk chunk, Runnable onClose) { this.chunk = chunk; this.onClose = onClose;
+    SegmentChunkReader(SegmentChunk chunk, Runnable onClose) {
+        this.chunk = chunk;
+        this.onClose = onClose;
         file = chunk.file();
     }
 
@@ -110,9 +112,13 @@ private boolean closed;
     }
 
     @Override
-public void close() { if (closed) return; closed = true; onClose.run(); }
+    public void close() {
+        if (closed) return;
+        closed = true;
+        onClose.run();
+    }
 
-private static byte[] lowerCase(String asciiText) {
+    private static byte[] lowerCase(String asciiText) {
         byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
         AsciiSearch.toLowerCase(text);
         return text;

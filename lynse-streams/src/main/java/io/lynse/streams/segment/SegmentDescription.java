@@ -27,7 +27,7 @@ public record SegmentDescription(
         long lastSequence,
         long eventHash) {
 
-public static final int ENCODED_BYTES = 72;
+    public static final int ENCODED_BYTES = 72;
 
     static SegmentDescription of(long bytes, int crc32, List<ChunkEntry> chunks) {
         return new SegmentDescription(

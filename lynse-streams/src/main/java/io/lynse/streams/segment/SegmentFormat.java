@@ -63,7 +63,8 @@ final class SegmentFormat {
      */
     static List<ChunkEntry> readIndex(SegmentInput input) throws IOException {
         var frames = new FrameReader(input);
-        if (input.length() < HEADER_BYTES + FOOTER_BYTES) throw frames.corrupt("the file is truncated");
+        if (input.length() < HEADER_BYTES + FOOTER_BYTES)
+            throw frames.corrupt("the file is truncated");
         var header = new ByteCursor(frames.readChecksummed(0, HEADER_BYTES), 0);
         if (header.readLong() != new ByteCursor(MAGIC, 0).readLong())
             throw frames.corrupt("wrong magic number");
@@ -77,13 +78,13 @@ final class SegmentFormat {
                             + ", but this release reads only version "
                             + VERSION
                             + ". Upgrade Lynse.");
-return readEntries(input);
-}
+        return readEntries(input);
+    }
 
-/** Verifies the footer, and returns the index. */
-static List<ChunkEntry> readEntries(SegmentInput input) throws IOException {
-var frames = new FrameReader(input);
-long footerOffset = input.length() - FOOTER_BYTES;
+    /** Verifies the footer, and returns the index. */
+    static List<ChunkEntry> readEntries(SegmentInput input) throws IOException {
+        var frames = new FrameReader(input);
+        long footerOffset = input.length() - FOOTER_BYTES;
         int indexBytes =
                 new ByteCursor(frames.readChecksummed(footerOffset, FOOTER_BYTES), 0).readInt();
         long indexOffset = footerOffset - indexBytes;
