@@ -23,7 +23,28 @@ final class ObjectStoreSummary {
         lines.add("  restore point age  " + age(store.path("restore_point_age_seconds")));
         String error = store.path("last_error").asString("");
         if (!error.isEmpty()) lines.add("  last error         " + error);
+        addRestore(status.path("restore"), lines);
         return lines;
+    }
+
+    private static void addRestore(JsonNode restore, List<String> lines) {
+        if (!restore.isObject()) return;
+        String progress = restore.path("progress").asString("");
+        lines.add(
+                "  restore            "
+                        + (progress.isEmpty() ? restore.path("state").asString("?") : progress));
+        for (JsonNode group : restore.path("groups")) {
+            JsonNode until = group.path("complete_until");
+            lines.add(
+                    "    "
+                            + group.path("group").asString("?")
+                            + (until.isString()
+                                    ? " complete up to " + until.asString()
+                                    : " had no checkpoint")
+                            + (group.path("restored").asBoolean(false)
+                                    ? ""
+                                    : " (not restored yet)"));
+        }
     }
 
     private static String age(JsonNode seconds) {

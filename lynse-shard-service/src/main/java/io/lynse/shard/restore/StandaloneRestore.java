@@ -46,6 +46,7 @@ import java.util.stream.Stream;
 public final class StandaloneRestore implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StandaloneRestore.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalReplica storage;
     private final NodeMembership membership;
@@ -245,9 +246,13 @@ public final class StandaloneRestore implements AutoCloseable {
      * Does not interrupt the thread, because an interrupt would close the files of an installation.
      */
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         closed.countDown();
         Thread started = thread;
-        if (started != null) started.join(Duration.ofSeconds(30));
+        try {
+            if (started != null) started.join(CLOSE_TIMEOUT);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,0 +1,58 @@
+package io.lynse.coordinator.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.coordinator.config.ClusterConfig;
+import io.lynse.coordinator.config.ClusterConfigFile;
+import io.lynse.coordinator.config.ConfigException;
+import io.lynse.http.app.RestoreSettings;
+import io.lynse.objectstore.store.ConfiguredStore;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+class StoredFormationIT {
+    private static final ClusterConfig CLUSTER =
+            ClusterConfigFile.parse(
+                    Path.of("cluster.json"),
+                    """
+                    {"shard_groups": [{"name": "sg0", "primary": "http://127.0.0.1:7638"}]}
+                    """);
+    private static final RestoreSettings NO_RESTORE = new RestoreSettings(false, "");
+
+    @TempDir Path directory;
+
+    @Test
+    void aClusterFormsOnlyIfTheStoreIsReadable() throws IOException {
+        Path root = directory.resolve("store");
+        var formation =
+                new StoredFormation(
+                        CLUSTER, ConfiguredStore.of(new DirectoryObjectStore(root)), NO_RESTORE);
+        assertThat(formation.create(UUID.randomUUID()).groups()).hasSize(1);
+        Files.delete(root);
+        assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(root.toString());
+    }
+
+    @Test
+    void aRestoreNeedsAStoreWithData() {
+        for (ConfiguredStore store :
+                List.of(
+                        ConfiguredStore.NONE,
+                        ConfiguredStore.of(new DirectoryObjectStore(directory)))) {
+            var formation = new StoredFormation(CLUSTER, store, new RestoreSettings(true, ""));
+            assertThatThrownBy(formation::verify)
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("--restore-from-bucket");
+        }
+    }
+}

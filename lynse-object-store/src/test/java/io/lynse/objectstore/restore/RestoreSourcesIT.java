@@ -1,0 +1,103 @@
+package io.lynse.objectstore.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.cluster.Lsn;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
+import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.layout.StoredManifest.ManifestFile;
+import io.lynse.objectstore.layout.StoredManifest.SnapshotFile;
+import io.lynse.objectstore.layout.StoredRestorePlan;
+import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+class RestoreSourcesIT {
+    private static final ShardGroupId GROUP = BucketLayout.STANDALONE_GROUP;
+    private static final Instant NOW = Instant.ofEpochSecond(1000);
+
+    private final ObjectStore store;
+    private final RestoreSources sources;
+
+    RestoreSourcesIT(@TempDir Path directory) {
+        store = new DirectoryObjectStore(directory);
+        sources = new RestoreSources(store);
+    }
+
+    @Test
+    void anEmptyPrefixOrAnUnknownBackupIsAnError() {
+        for (String backup : List.of("", "nightly", "a/latest", "../x y")) {
+            assertThatThrownBy(() -> sources.select(backup, NOW))
+                    .isInstanceOf(ObjectStoreException.class);
+        }
+    }
+
+    @Test
+    void unrelatedClustersMustBeNamed() {
+        StoredManifest first = publish(store, "a", 1, 1);
+        assertThat(sources.select("", NOW).manifests()).containsExactly(first);
+        StoredManifest second = publish(store, "b", 1, 1);
+        assertThatThrownBy(() -> sources.select("", NOW))
+                .hasMessageContainingAll("cluster a", "cluster b", "CLUSTER/latest");
+        assertThat(sources.select("b/latest", NOW).manifests()).containsExactly(second);
+    }
+
+    @Test
+    void aManifestWithACollectionThatTheImageLacksIsReplacedByAnOlderOne() {
+        publish(store, "a", 1, 1);
+        StoredManifest known = publish(store, "a", 2, 2);
+        StoredManifest newest = publish(store, "a", 3, 3);
+        StoredBackup state = sources.select("", NOW);
+        assertThat(sources.limitedToImage(state, 4).manifests()).containsExactly(newest);
+        assertThat(sources.limitedToImage(state, 3).manifests()).containsExactly(known);
+        assertThat(sources.limitedToImage(state, 1).manifests()).containsExactly(newest);
+    }
+
+    @Test
+    void onlyThePrefixesOwnerAndItsSuccessorsUpload() {
+        publish(new GuardedObjectStore(store), "a", 1, 1);
+        publish(new GuardedObjectStore(store), "a", 2, 1);
+        var guarded = new GuardedObjectStore(store);
+        assertThatThrownBy(() -> publish(guarded, "b", 1, 1))
+                .hasMessageContainingAll("belongs to cluster a", "another prefix");
+        assertThat(store.list("b/")).isEmpty();
+
+        var plan = new StoredRestorePlan("b", NOW, sources.select("", NOW));
+        guarded.put(plan.key(), plan.encode());
+        StoredManifest successor = publish(guarded, "b", 1, 1);
+        assertThat(new BucketReader(store).restorePoint("b", GROUP)).contains(successor);
+    }
+
+    private static StoredManifest publish(
+            ObjectStore target, String cluster, long serial, long collection) {
+        var epoch = new Epoch(1);
+        List<ManifestFile> files =
+                Stream.of(collection, Long.MAX_VALUE)
+                        .map(id -> new SnapshotFile("collections/" + id + "/segments_1", 0, 0, 0))
+                        .map(
+                                file ->
+                                        new ManifestFile(
+                                                file,
+                                                BucketLayout.file(
+                                                        cluster, GROUP, epoch, serial, file)))
+                        .toList();
+        var manifest =
+                new StoredManifest(
+                        cluster, GROUP, epoch, serial, new Lsn(serial), NOW, 0, files, List.of());
+        target.put(manifest.key(), manifest.encode());
+        return manifest;
+    }
+}
