@@ -11,6 +11,9 @@ import io.lynse.query.api.QueryShard;
 import io.lynse.query.execution.DistributedQueries;
 import io.lynse.query.execution.ShardQueryExecutor;
 import io.lynse.query.execution.ShardQuerySettings;
+import io.lynse.query.source.ChunkReader;
+import io.lynse.query.source.EventChunk;
+import io.lynse.query.source.EventSnapshot;
 import io.lynse.streams.remote.SegmentCache;
 
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +103,10 @@ class SegmentCacheIT {
     }
 
     private List<Map<String, Object>> run(LogQuery query) {
+        return run(query, Duration.ofMinutes(1));
+    }
+
+    private List<Map<String, Object>> run(LogQuery query, Duration timeout) {
         StreamDataset dataset = node.dataset();
         var shard =
                 new QueryShard() {
@@ -115,7 +122,7 @@ class SegmentCacheIT {
                 };
         var rows = new ArrayList<Map<String, Object>>();
         new DistributedQueries(() -> List.of(shard), 64 << 20)
-                .run(query, 0, Long.MAX_VALUE, rows::add, Deadline.after(Duration.ofMinutes(1)));
+                .run(query, 0, Long.MAX_VALUE, rows::add, Deadline.after(timeout));
         return rows;
     }
 
@@ -161,19 +168,69 @@ class SegmentCacheIT {
         assertThat(node.resources.cacheStats().evictions()).isPositive();
     }
 
-    @Test
-    void aSegmentThatIsLargerThanTheCacheIsReadByChunk() {
-        restartWithCache(1000);
-        // These lines need more than one chunk.
+    /** Adds a remote segment with two chunks, and returns its events. */
+    private List<String> uploadTwoChunks(String stream) {
         var random = new Random(2);
         String[] lines =
                 IntStream.range(0, 9000)
                         .mapToObj(_ -> randomLine(random, 16))
                         .toArray(String[]::new);
-        node.append(1, 1, "large", lines);
+        node.append(1, 1, stream, lines);
         TestStreams.waitUntil(() -> !node.dataset().readyUploads().isEmpty());
-        List<String> local = node.events("large");
+        List<String> local = node.events(stream);
         node.upload(store).forEach(node::submit);
+        return local;
+    }
+
+    @Test
+    void aPinPreventsEvictionAndAScanDoesNotDownloadAnEvictedSegmentAgain() {
+        uploadTwoChunks("first");
+        List<String> second = uploadTwoChunks("second");
+        long largest =
+                store.list("").stream()
+                        .mapToLong(ObjectStore.ObjectInfo::bytes)
+                        .max()
+                        .orElseThrow();
+        restartWithCache(largest);
+        try (EventSnapshot snapshot = node.dataset().snapshot()) {
+            List<EventChunk> chunks = snapshot.chunks("first", Long.MIN_VALUE, Long.MAX_VALUE, 0);
+            try (ChunkReader pinned = chunks.getFirst().open()) {
+                assertThat(node.events("second")).isEqualTo(second);
+                assertThat(pinned.raw(0)).hasSize(16);
+                assertThat(store.downloads()).hasSize(1);
+            }
+            assertThat(node.events("second")).isEqualTo(second);
+            assertThat(node.resources.cacheStats().evictions()).isEqualTo(1);
+
+            try (ChunkReader evicted = chunks.getLast().open()) {
+                assertThat(evicted.raw(0)).hasSize(16);
+            }
+        }
+        assertThat(store.downloads()).hasSize(2);
+    }
+
+    @Test
+    void aQueryTimesOutWhileTheStoreHangs() {
+        restartWithCache(storedBytes);
+        var resume = new CompletableFuture<Boolean>();
+        store.beforeGet = _ -> resume.join();
+        try {
+            assertThatThrownBy(() -> run(LogQuery.of(SCAN), Duration.ofMillis(200)))
+                    .isInstanceOfSatisfying(
+                            QueryException.class,
+                            failure ->
+                                    assertThat(failure.code())
+                                            .isEqualTo(QueryException.Code.QUERY_TIMEOUT));
+        } finally {
+            resume.complete(true);
+        }
+        assertThat(run(LogQuery.of(SCAN))).isEqualTo(localScan);
+    }
+
+    @Test
+    void aSegmentThatIsLargerThanTheCacheIsReadByChunk() {
+        restartWithCache(1000);
+        List<String> local = uploadTwoChunks("large");
 
         assertThat(node.events("large")).isEqualTo(local);
         assertThat(node.resources.cacheStats().bypasses()).isEqualTo(2);

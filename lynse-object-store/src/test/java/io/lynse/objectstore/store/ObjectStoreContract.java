@@ -50,6 +50,16 @@ abstract class ObjectStoreContract {
     }
 
     @Test
+    void readsABoundedRange() throws IOException {
+        store.put("a/b", BYTES);
+        try (InputStream start = store.get("a/b", 0, 2);
+                InputStream end = store.get("a/b", 3, 9)) {
+            assertThat(start.readNBytes(2)).containsExactly(1, 2);
+            assertThat(end.readNBytes(9)).containsExactly(4, 5);
+        }
+    }
+
+    @Test
     void repeatedPutStoresOneObject() {
         store.put("a", BYTES);
         store.put("a", BYTES);
