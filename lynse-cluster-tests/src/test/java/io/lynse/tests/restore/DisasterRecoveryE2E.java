@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 class DisasterRecoveryE2E {
 
     @Test
-    void theClusterAndThenOneGroupAreRestored() throws IOException {
+    void aWipedClusterIsRestoredOnRequest() throws IOException {
         assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
         try (var cluster = new EqualCluster("disaster-recovery", 3, 2);
                 var minio = new MinioServer(cluster.directory()).start()) {
@@ -47,8 +47,19 @@ class DisasterRecoveryE2E {
             assertThat(data.answers()).isEqualTo(expected);
             assertThat(data.status().at("/restore/state").asString()).isEqualTo("complete");
             data.assertAcceptsWrites("after_cluster");
+        }
+    }
+
+    @Test
+    void aGroupThatLostEveryMemberIsRestoredByOneCommand() throws IOException {
+        assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
+        try (var cluster = new EqualCluster("group-recovery", 3, 2);
+                var minio = new MinioServer(cluster.directory()).start()) {
+            cluster.withStore(minio.environment()).start();
+            var data = new SampleData(cluster.node(0).api());
+            data.load();
             data.upload();
-            expected = data.answers();
+            SampleData.Answers expected = data.answers();
 
             for (Node node : cluster.nodes()) node.kill();
             for (Node node : cluster.nodes()) {

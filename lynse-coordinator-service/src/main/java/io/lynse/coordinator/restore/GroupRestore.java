@@ -1,5 +1,7 @@
 package io.lynse.coordinator.restore;
 
+import io.lynse.coordinator.health.NodeStatus;
+
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.health.ClusterHealth;
@@ -25,7 +27,6 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
-import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
@@ -237,25 +238,19 @@ final class GroupRestore {
         context.promotions().recordPromotion(after.group(id), PromotionCause.FORCED);
     }
 
-    /** A metadata owner of an older version would reject a new node at the primary's address. */
+    /**
+     * A metadata owner of an older version would reject a new node at the primary's address. Only
+     * versions with restores report an object store.
+     */
     private void requireUpgraded(ClusterImage image) {
-        image.groups().values().stream()
-                .flatMap(group -> group.members().stream())
-                .filter(
-                        member ->
-                                context.health()
-                                        .formatLevel(member.uri())
-                                        .filter(level -> level < FormatLevel.STREAMS)
-                                        .isPresent())
-                .findFirst()
-                .ifPresent(
-                        member -> {
-                            throw new LynseException(
-                                    new LynseError.Conflict(
-                                            member.uri()
-                                                    + " runs a version without restores; upgrade"
-                                                    + " every node first"));
-                        });
+        for (ShardGroupImage group : image.groups().values()) {
+            for (MemberImage member : group.members()) {
+                NodeReport report = context.health().node(member.uri()).map(NodeStatus::report).orElse(null);
+                if (report != null && report.uploads() == null) {
+                    throw new LynseException(new LynseError.Conflict(member.uri() + " has no object store or runs an older version; upgrade every node, and give it the same storage settings"));
+                }
+            }
+        }
     }
 
     /**
