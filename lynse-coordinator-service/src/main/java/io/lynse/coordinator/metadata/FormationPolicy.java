@@ -34,6 +34,9 @@ import java.util.stream.Collectors;
  */
 final class FormationPolicy {
 
+    private static final String RESTORE_HINT =
+            ". A new cluster can restore an object store's data with --restore-from-bucket";
+
     private FormationPolicy() {}
 
     /**
@@ -207,7 +210,8 @@ final class FormationPolicy {
                         + ". Add a current meta node to cluster.seeds; or start the meta nodes with"
                         + " their original data_dir (not a backup: older metadata lacks the"
                         + " newer replicas); or form a new cluster with an empty data_dir on"
-                        + " every node");
+                        + " every node"
+                        + RESTORE_HINT);
     }
 
     private static FormationDecision decideForKnownCluster(
@@ -242,7 +246,8 @@ final class FormationPolicy {
                         + " or recreate the metadata from this coordinator's cache with "
                         + MetadataRecovery.COMMAND
                         + "; or create a new"
-                        + " cluster on empty nodes, with a different --cluster-state");
+                        + " cluster on empty nodes, with a different --cluster-state"
+                        + RESTORE_HINT);
     }
 
     /**

@@ -1,10 +1,9 @@
 package io.lynse.coordinator.restore;
 
-import io.lynse.coordinator.health.NodeStatus;
-
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.restore.GroupRestorePolicy.MemberData;
@@ -71,6 +70,7 @@ final class GroupRestore {
     private volatile GroupRestoreStatus status;
     private @Nullable MemberImage chosen;
     private boolean placed;
+    private boolean promoted;
     private Deadline stall = Deadline.after(STALL_TIMEOUT);
 
     GroupRestore(
@@ -106,7 +106,11 @@ final class GroupRestore {
             ShardGroupImage group = image.group(id);
             if (group.epoch().equals(epoch)) {
                 fill(image, group);
-            } else if (status.phase() == RestorePhase.PROMOTING && group.primary().equals(chosen)) {
+            } else if (promoted
+                    || (status.phase() == RestorePhase.PROMOTING
+                            && group.primary().equals(chosen))) {
+                // A switchover may follow the promotion, and does not undo the restore.
+                promoted = true;
                 finish(image, group);
             } else {
                 fail(group.primary().uri() + " was promoted during the restore");
@@ -235,6 +239,7 @@ final class GroupRestore {
                 context.commands()
                         .propose(new Command.ForcePromote(id, member, epoch, seen), callDeadline())
                         .image();
+        promoted = true;
         context.promotions().recordPromotion(after.group(id), PromotionCause.FORCED);
     }
 
@@ -245,9 +250,15 @@ final class GroupRestore {
     private void requireUpgraded(ClusterImage image) {
         for (ShardGroupImage group : image.groups().values()) {
             for (MemberImage member : group.members()) {
-                NodeReport report = context.health().node(member.uri()).map(NodeStatus::report).orElse(null);
+                NodeReport report =
+                        context.health().node(member.uri()).map(NodeStatus::report).orElse(null);
                 if (report != null && report.uploads() == null) {
-                    throw new LynseException(new LynseError.Conflict(member.uri() + " has no object store or runs an older version; upgrade every node, and give it the same storage settings"));
+                    throw new LynseException(
+                            new LynseError.Conflict(
+                                    member.uri()
+                                            + " has no object store or runs an older version;"
+                                            + " upgrade every node, and give it the same storage"
+                                            + " settings"));
                 }
             }
         }

@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
 import io.lynse.coordinator.config.ConfigException;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.app.RestoreSettings;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.DirectoryObjectStore;
+import io.lynse.objectstore.store.ObjectStore;
+import io.lynse.objectstore.store.ObjectStoreException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +46,28 @@ class StoredFormationIT {
         assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(root.toString());
+    }
+
+    @Test
+    void noClusterFormsWhileTheStoreIsUnreachable() {
+        var unreachable =
+                (ObjectStore)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {ObjectStore.class},
+                                (_, _, _) -> {
+                                    throw new ObjectStoreException(
+                                            ObjectStoreException.StoreFailure.UNAVAILABLE,
+                                            "timed out",
+                                            null);
+                                });
+        var formation = new StoredFormation(CLUSTER, ConfiguredStore.of(unreachable), NO_RESTORE);
+        assertThatThrownBy(() -> formation.create(UUID.randomUUID()))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        waiting ->
+                                assertThat(waiting.error())
+                                        .isInstanceOf(LynseError.Unavailable.class));
     }
 
     @Test

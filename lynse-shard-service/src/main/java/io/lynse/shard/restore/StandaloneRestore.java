@@ -104,7 +104,17 @@ public final class StandaloneRestore implements AutoCloseable {
 
     private Optional<StoredBackup> requested(
             ObjectStore store, RestoreSettings settings, boolean mayJoinCluster) {
-        StoredBackup state = new RestoreSources(store).select(settings.fromBackup(), Instant.now());
+        StoredBackup state;
+        try {
+            state = new RestoreSources(store).select(settings.fromBackup(), Instant.now());
+        } catch (ObjectStoreException unusable) {
+            // A wiped member must rejoin its cluster, even if the flag names a deleted backup.
+            if (!mayJoinCluster || !hasOnlyClusters(new BucketReader(store))) throw unusable;
+            log.atWarn()
+                    .addKeyValue("reason", unusable.getMessage())
+                    .log("nothing is restored; waiting for a coordinator");
+            return Optional.empty();
+        }
         if (state.kind() != DeploymentKind.STANDALONE) {
             if (!mayJoinCluster) {
                 throw new StorageOpenException(
@@ -121,6 +131,13 @@ public final class StandaloneRestore implements AutoCloseable {
         var plan = new StoredRestorePlan(storage.nodeId().value(), Instant.now(), state);
         store.put(plan.key(), plan.encode());
         return Optional.of(state);
+    }
+
+    private static boolean hasOnlyClusters(BucketReader reader) {
+        List<String> ids = reader.clusterIds();
+        return !ids.isEmpty()
+                && ids.stream()
+                        .noneMatch(id -> reader.groups(id).contains(BucketLayout.STANDALONE_GROUP));
     }
 
     private Optional<StoredBackup> interrupted(ObjectStore store, boolean mayJoinCluster) {
