@@ -129,6 +129,17 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(
+            name = "resume-uploads",
+            description =
+                    "Replaces a shard group's restore point with the primary's data, even if the"
+                            + " restore point has writes that the primary lacks.")
+    int resumeUploads(
+            @Parameters(paramLabel = "GROUP", description = "the shard group's name")
+                    String group) {
+        return post("resume-uploads", Map.of("group", group));
+    }
+
+    @Command(
             name = "switchover",
             description =
                     "Makes an in-sync (active) replica the primary of its shard group, without"

@@ -86,6 +86,14 @@ class UploadLayoutsIT {
             api.call("/checkpoint", ROWS);
             await().atMost(Server.TIMEOUT)
                     .until(() -> latestState().manifests().getFirst().lsn().value() > 0);
+
+            JsonNode resumed = api.call("/cluster/resume-uploads", Map.of("group", "sg0"));
+            assertThat(reader().manifest(resumed.path("manifest").asString()).lsn().value())
+                    .isPositive();
+            assertThat(api.post("/cluster/resume-uploads", Map.of("group", "sg1")).status())
+                    .isEqualTo(409);
+            assertThat(api.post("/cluster/resume-uploads", Map.of("group", "none")).status())
+                    .isEqualTo(404);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.admin.ResumeUploadsService;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -30,5 +32,10 @@ class CoordinatorUploads {
                 .description("1 if the last upload of the cluster image failed")
                 .register(registry);
         return uploader;
+    }
+
+    @Bean
+    UploadController uploadController(MetadataAuthority authority, GroupCalls groups) {
+        return new UploadController(new ResumeUploadsService(authority, groups));
     }
 }

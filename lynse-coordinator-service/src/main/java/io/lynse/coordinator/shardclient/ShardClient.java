@@ -410,7 +410,20 @@ public final class ShardClient {
      *     failed or is still running
      */
     public String uploadCheckpoint(GroupFence fence, Deadline deadline) {
-        var request = UploadCheckpointRequest.newBuilder().setFence(fence.toMessage()).build();
+        return uploadCheckpoint(fence, false, deadline);
+    }
+
+    /** Like {@link #uploadCheckpoint}, even if the restore point has writes that the node lacks. */
+    public String replaceRestorePoint(GroupFence fence, Deadline deadline) {
+        return uploadCheckpoint(fence, true, deadline);
+    }
+
+    private String uploadCheckpoint(GroupFence fence, boolean replace, Deadline deadline) {
+        var request =
+                UploadCheckpointRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setReplaceRestorePoint(replace)
+                        .build();
         return call(
                         CallErrors.Kind.READ,
                         () -> stubWithDeadline(deadline).uploadCheckpoint(request))

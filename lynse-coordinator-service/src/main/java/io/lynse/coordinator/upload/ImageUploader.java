@@ -1,7 +1,5 @@
 package io.lynse.coordinator.upload;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.error.LynseError;
@@ -17,7 +15,6 @@ import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
-import io.lynse.wire.v1.MetadataImage;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -173,9 +170,8 @@ public final class ImageUploader implements AutoCloseable {
             authority.confirmedImage(Deadline.after(CONFIRMATION_TIMEOUT));
         }
         try {
-            return new KnownImage(
-                    lease, stored, ImageWire.image(MetadataImage.parseFrom(stored.content())));
-        } catch (InvalidProtocolBufferException malformed) {
+            return new KnownImage(lease, stored, ImageWire.fromBytes(stored.content()));
+        } catch (IllegalArgumentException malformed) {
             throw new ObjectStoreException(
                     ObjectStoreException.StoreFailure.CORRUPT,
                     target.locate(stored.key()) + " is not a cluster image; delete the object",
@@ -200,7 +196,7 @@ public final class ImageUploader implements AutoCloseable {
                 Instant.now(),
                 image.topology() == null ? DeploymentKind.CLUSTER_JSON : DeploymentKind.EQUAL_NODES,
                 List.copyOf(image.groups().keySet()),
-                ImageWire.image(image).toByteString());
+                ImageWire.toBytes(image));
     }
 
     private void onFailure(RuntimeException failure) {

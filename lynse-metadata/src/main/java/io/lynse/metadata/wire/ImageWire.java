@@ -72,6 +72,10 @@ public final class ImageWire {
         return out.build();
     }
 
+    public static ByteString toBytes(ClusterImage image) {
+        return image(image).toByteString();
+    }
+
     /**
      * Decodes a serialized {@link MetadataImage}.
      *

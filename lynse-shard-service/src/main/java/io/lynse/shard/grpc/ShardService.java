@@ -369,6 +369,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         if (uploader == null) throw CheckpointUploader.noStore();
         // A strong read rejects a deposed primary, which could lack acknowledged writes.
         member.read(Fences.fence(request.getFence()), Consistency.STRONG, Deadlines.current());
+        if (request.getReplaceRestorePoint()) uploader.allowReplacement();
         return UploadCheckpointReply.newBuilder()
                 .setManifestKey(uploader.uploadNow(Deadlines.current()))
                 .build();

@@ -129,6 +129,12 @@ public final class CheckpointUploader implements AutoCloseable {
         return await(result, deadline);
     }
 
+    /** Lets the current epoch replace a restore point that has writes which this member lacks. */
+    public synchronized void allowReplacement() {
+        Term current = currentTerm();
+        if (current != null) current.publisher.allowReplacement();
+    }
+
     /** Returns the error for a request that needs an object store on a node without one. */
     public static LynseException noStore() {
         return new LynseException(

@@ -37,6 +37,7 @@ final class ManifestPublisher {
     private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
     private @Nullable String aheadKey;
     private boolean published;
+    private volatile boolean replacementAllowed;
 
     ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target) {
         this.store = store;
@@ -51,13 +52,23 @@ final class ManifestPublisher {
                 .map(known -> new UploadTarget(target.cluster(), target.group(), known.epoch()));
     }
 
+    /** Makes {@link #inspect} ignore the restore points of earlier epochs. Thread-safe. */
+    void allowReplacement() {
+        replacementAllowed = true;
+    }
+
     /**
      * Returns the restore point, after checking that this member may replace it.
      *
      * @throws LynseException Conflict if the store has newer data than this member
      */
     Optional<StoredManifest> inspect() {
-        Optional<StoredManifest> found = readRestorePoint();
+        Optional<StoredManifest> found =
+                readRestorePoint()
+                        .filter(
+                                it ->
+                                        !replacementAllowed
+                                                || it.epoch().compareTo(target.epoch()) >= 0);
         UploadPlan known = plan;
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
             requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
@@ -101,16 +112,21 @@ final class ManifestPublisher {
         if (!source.isAsynchronous()) aheadKey = found.key();
         String manifests =
                 BucketLayout.manifestsPrefix(found.cluster(), found.group(), found.epoch());
+        // A manifest of a lower epoch could never replace one of a later epoch.
+        String discard =
+                laterEpoch || target.needsEpoch()
+                        ? "move the objects under " + store.locate(manifests) + " out of the store"
+                        : "run `lynse cluster resume-uploads " + target.group() + "`";
         throw new LynseException(
                 new LynseError.Conflict(
                         ("uploads are suspended, because the restore point %s (LSN %s, complete"
-                             + " until %s) is newer than this node's data. Restore from it, or"
-                             + " discard it by moving the objects under %s out of the store")
+                                        + " until %s) is newer than this node's data. To keep its"
+                                        + " writes, restore from it. To discard them, %s")
                                 .formatted(
                                         store.locate(found.key()),
                                         found.lsn(),
                                         found.completeUntil(),
-                                        store.locate(manifests))));
+                                        discard)));
     }
 
     /** Takes a checkpoint, uploads its missing files, and then stores its manifest. */

@@ -225,7 +225,7 @@ class CheckpointUploadIT extends PromotedShard {
         assertThat(uploader.target()).isEmpty();
         assertThat(restorePoint()).isEqualTo(better);
 
-        store.delete(better.key());
+        uploader.allowReplacement();
         assertThat(uploadNow()).isEqualTo(restorePoint().key());
         assertThat(restorePoint().epoch()).isEqualTo(new Epoch(3));
     }
