@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lynse.testkit.process.EqualCluster;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Cluster;
@@ -120,6 +121,34 @@ class BackupE2E {
             client.write(500, 600);
             assertThat(client.rows()).isEqualTo(600);
             assertThat(coordinator.output()).contains("complete up to");
+        }
+    }
+
+    @Test
+    void equalNodesAreRestoredFromCopiesAndBackedUpAgain() throws IOException {
+        try (var cluster = new EqualCluster("backup-equal-nodes", 3, 2).start()) {
+            Path directory = cluster.directory();
+            var client = new BackupClient(cluster.node(0).api());
+            client.createCollection();
+            client.write(0, 500);
+            client.api().call("/checkpoint", BackupClient.COLLECTION);
+            cluster.nodes().forEach(Node::kill);
+            var command = new StringBuilder("backup import copies");
+            for (Node node : cluster.nodes()) {
+                Files.move(node.dataDirectory(), directory.resolve("copy-" + node.name()));
+                command.append(" --from-copy copy-").append(node.name());
+            }
+            Map<String, String> store = Map.of("LYNSE_STORAGE_OBJECT_STORE_DIR", directory.resolve("store").toString());
+            lynse(directory, store, command.toString());
+
+            cluster.withStore(store).withStore(Map.of("LYNSE_RESTORE_FROM_BACKUP", "copies")).start();
+
+            assertThat(client.rows()).isEqualTo(500);
+            assertThat(storedEvents(client)).isEqualTo(NumberedEvents.numbers(0, 500));
+            // At least one of the two nodes forwards to the leader.
+            new BackupClient(cluster.node(1).api()).run("create", named("again"));
+            new BackupClient(cluster.node(2).api()).run("verify", named("again"));
+            assertThat(client.error("delete", named("copies"))).contains("another cluster");
         }
     }
 

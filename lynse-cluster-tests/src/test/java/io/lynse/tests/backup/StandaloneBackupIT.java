@@ -66,6 +66,7 @@ class StandaloneBackupIT {
             client.write(100, 200);
 
             assertThat(client.error("create", named("first"))).contains("already exists");
+            assertThat(client.error("create", named("latest"))).contains("reserved");
             assertThat(object).hasBinaryContent(stored);
             assertThat(node.api().post("/cluster/backup/create", named("../x")).status())
                     .isEqualTo(400);

@@ -1,5 +1,6 @@
 package io.lynse.node.app;
 
+import java.nio.file.Files;
 import io.lynse.error.LynseException;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
@@ -116,6 +117,12 @@ final class OfflineBackupCommand implements Callable<Integer> {
         ObjectStoreSettings location =
                 serve.objectStore()
                         .orElseThrow(() -> new SettingsException(BackupService.NO_STORE));
+        // Opening a directory store creates it, which would hide a mistyped path.
+        if (!action.equals("import")
+                && location instanceof ObjectStoreSettings.StoreDirectory(Path root)
+                && !Files.isDirectory(root)) {
+            throw new SettingsException("the store's directory " + root + " does not exist");
+        }
         BackupReport report;
         try (ObjectStore store = location.open()) {
             report = command.apply(store);
@@ -158,8 +165,11 @@ final class OfflineBackupCommand implements Callable<Integer> {
         @Override
         public CommandSpec transform(CommandSpec command) {
             for (OptionSpec option : List.copyOf(command.options())) {
-                if (option.longestName().matches(SHOWN)) continue;
-                command.remove(option).addOption(option.toBuilder().hidden(true).build());
+                OptionSpec.Builder changed = option.toBuilder().hidden(!option.longestName().matches(SHOWN));
+                if (option.longestName().equals("--config")) {
+                    changed.description("a node's configuration file: .yaml, .json or INI");
+                }
+                command.remove(option).addOption(changed.build());
             }
             return command;
         }

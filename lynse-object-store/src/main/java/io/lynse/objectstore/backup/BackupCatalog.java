@@ -106,9 +106,13 @@ public final class BackupCatalog {
      * Checks that no cluster in the store has a backup of this name, so that a name is enough for a
      * restore.
      *
-     * @throws LynseException Conflict otherwise
+     * @throws LynseException Conflict otherwise; InvalidArgument if the name is invalid or reserved
      */
     public void requireUnused(String name) {
+        if (name.equals(BucketReader.LATEST_STATE)) {
+            throw new LynseException(
+                    LynseError.invalid("name", "the name " + name + " is reserved for a cluster's newest uploads; choose another name"));
+        }
         List<String> owners = owners(BucketLayout.requireBackupName(name));
         if (owners.isEmpty()) return;
         throw new LynseException(
