@@ -131,6 +131,8 @@ class LauncherIT {
                             Map.of("LYNSE_ROLE", "coordinator"),
                             BENCH,
                             List.of("engine", "--json")),
+                    arguments("backup list", Map.of(), CLI, List.of("backup", "list")),
+                    arguments("backup restore b serve --role coordinator", Map.of(), COORDINATOR, List.of("--restore-from-backup", "b", "--role", "coordinator")),
                     arguments("status --url x", Map.of(), CLI, List.of("status", "--url", "x")),
                     arguments("--help", Map.of(), CLI, List.of("--help")),
                     arguments("", Map.of("LYNSE_ROLE", "coordinator"), CLI, List.of()));
@@ -166,6 +168,20 @@ class LauncherIT {
                         "--sun-misc-unsafe-memory-access=allow");
         assertThat(result.out.contains("jdk.incubator.vector"))
                 .isEqualTo(module.equals(SHARD) || module.equals(BENCH));
+    }
+
+    @Test
+    void restoreFromCopiesRunsTheImportAndThenTheNode() throws Exception {
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of(),
+                        List.of("backup", "restore", "b", "--from-copy", "serve", "--from-copy=a b", "serve", "--port", "1"));
+
+        assertThat(result.code).as(result.err).isZero();
+        assertThat(result.out)
+                .containsSequence(jar(NODE).toString(), "backup", "import", "b", "--ignore-other-options", "--from-copy", "serve", "--from-copy=a b")
+                .containsSequence(jar(SHARD).toString(), "--restore-from-backup", "b", "--port", "1");
     }
 
     @ParameterizedTest
