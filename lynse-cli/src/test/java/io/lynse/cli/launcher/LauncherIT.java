@@ -132,7 +132,11 @@ class LauncherIT {
                             BENCH,
                             List.of("engine", "--json")),
                     arguments("backup list", Map.of(), CLI, List.of("backup", "list")),
-                    arguments("backup restore b serve --role coordinator", Map.of(), COORDINATOR, List.of("--restore-from-backup", "b", "--role", "coordinator")),
+                    arguments(
+                            "backup restore b serve --role coordinator",
+                            Map.of(),
+                            COORDINATOR,
+                            List.of("--restore-from-backup", "b", "--role", "coordinator")),
                     arguments("status --url x", Map.of(), CLI, List.of("status", "--url", "x")),
                     arguments("--help", Map.of(), CLI, List.of("--help")),
                     arguments("", Map.of("LYNSE_ROLE", "coordinator"), CLI, List.of()));
@@ -176,12 +180,30 @@ class LauncherIT {
                 run(
                         home.resolve("bin/lynse"),
                         Map.of(),
-                        List.of("backup", "restore", "b", "--from-copy", "serve", "--from-copy=a b", "serve", "--port", "1"));
+                        List.of(
+                                "backup",
+                                "restore",
+                                "b",
+                                "--from-copy",
+                                "serve",
+                                "--from-copy=a b",
+                                "serve",
+                                "--port",
+                                "1"));
 
         assertThat(result.code).as(result.err).isZero();
         assertThat(result.out)
-                .containsSequence(jar(NODE).toString(), "backup", "import", "b", "--ignore-other-options", "--from-copy", "serve", "--from-copy=a b")
-                .containsSequence(jar(SHARD).toString(), "--restore-from-backup", "b", "--port", "1");
+                .containsSequence(
+                        jar(NODE).toString(),
+                        "backup",
+                        "import",
+                        "b",
+                        "--ignore-other-options",
+                        "--from-copy",
+                        "serve",
+                        "--from-copy=a b")
+                .containsSequence(
+                        jar(SHARD).toString(), "--restore-from-backup", "b", "--port", "1");
     }
 
     @ParameterizedTest

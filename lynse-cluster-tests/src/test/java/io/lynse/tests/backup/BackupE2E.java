@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lynse.testkit.process.EqualCluster;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.Cluster;
+import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.LynseProcess;
 import io.lynse.testkit.process.MinioServer;
@@ -138,10 +138,13 @@ class BackupE2E {
                 Files.move(node.dataDirectory(), directory.resolve("copy-" + node.name()));
                 command.append(" --from-copy copy-").append(node.name());
             }
-            Map<String, String> store = Map.of("LYNSE_STORAGE_OBJECT_STORE_DIR", directory.resolve("store").toString());
+            Map<String, String> store =
+                    Map.of("LYNSE_STORAGE_OBJECT_STORE_DIR", directory.resolve("store").toString());
             lynse(directory, store, command.toString());
 
-            cluster.withStore(store).withStore(Map.of("LYNSE_RESTORE_FROM_BACKUP", "copies")).start();
+            cluster.withStore(store)
+                    .withStore(Map.of("LYNSE_RESTORE_FROM_BACKUP", "copies"))
+                    .start();
 
             assertThat(client.rows()).isEqualTo(500);
             assertThat(storedEvents(client)).isEqualTo(NumberedEvents.numbers(0, 500));

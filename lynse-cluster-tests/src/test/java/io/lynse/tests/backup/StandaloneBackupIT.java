@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredBackup;
 import io.lynse.objectstore.layout.StoredManifest;
+import io.lynse.objectstore.store.DirectoryObjectStore;
 import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
@@ -120,6 +122,13 @@ class StandaloneBackupIT {
             assertThat(garbage).noneMatch(Files::exists);
             client.run("verify", named("kept"));
             client.run("verify", named("newest"));
+            var reader = new BucketReader(new DirectoryObjectStore(store()));
+            StoredManifest kept =
+                    reader.backup(cluster, "kept").orElseThrow().manifests().getFirst();
+            assertThat(store().resolve(kept.key())).doesNotExist();
+            assertThat(reader.manifestOrCopy(kept.key()))
+                    .as("what a member restores")
+                    .isEqualTo(kept);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.lynse.node.app;
 
-import java.nio.file.Files;
 import io.lynse.error.LynseException;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
@@ -28,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Unmatched;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +165,8 @@ final class OfflineBackupCommand implements Callable<Integer> {
         @Override
         public CommandSpec transform(CommandSpec command) {
             for (OptionSpec option : List.copyOf(command.options())) {
-                OptionSpec.Builder changed = option.toBuilder().hidden(!option.longestName().matches(SHOWN));
+                OptionSpec.Builder changed =
+                        option.toBuilder().hidden(!option.longestName().matches(SHOWN));
                 if (option.longestName().equals("--config")) {
                     changed.description("a node's configuration file: .yaml, .json or INI");
                 }

@@ -111,7 +111,12 @@ public final class BackupCatalog {
     public void requireUnused(String name) {
         if (name.equals(BucketReader.LATEST_STATE)) {
             throw new LynseException(
-                    LynseError.invalid("name", "the name " + name + " is reserved for a cluster's newest uploads; choose another name"));
+                    LynseError.invalid(
+                            "name",
+                            "the name "
+                                    + name
+                                    + " is reserved for a cluster's newest uploads; choose another"
+                                    + " name"));
         }
         List<String> owners = owners(BucketLayout.requireBackupName(name));
         if (owners.isEmpty()) return;

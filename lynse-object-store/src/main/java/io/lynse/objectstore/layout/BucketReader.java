@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 
 /**
@@ -135,6 +136,46 @@ public final class BucketReader {
      */
     public StoredManifest manifest(String key) {
         return read(key, StoredManifest::decode, StoredManifest::key);
+    }
+
+    /**
+     * Like {@link #manifest}, but falls back to the copy in a restore plan or a backup. A sweep
+     * keeps a backup's files, but not the objects of its manifests, and an import stores none.
+     */
+    public StoredManifest manifestOrCopy(String key) {
+        try {
+            return manifest(key);
+        } catch (ObjectStoreException failed) {
+            if (!isMissingOrCorrupt(failed)) throw failed;
+            var holders = new ArrayList<Supplier<Optional<StoredBackup>>>();
+            for (String cluster : clusterIds()) {
+                holders.add(() -> restorePlan(cluster).map(StoredRestorePlan::source));
+            }
+            if (BucketLayout.parse(key).orElse(null) instanceof ManifestKey parsed) {
+                for (String name : backupNames(parsed.cluster())) {
+                    holders.add(() -> backup(parsed.cluster(), name));
+                }
+            }
+            return holders.stream()
+                    .flatMap(holder -> manifestsIfReadable(holder).stream())
+                    .filter(each -> each.key().equals(key))
+                    .findFirst()
+                    .orElseThrow(() -> failed);
+        }
+    }
+
+    private static List<StoredManifest> manifestsIfReadable(
+            Supplier<Optional<StoredBackup>> holder) {
+        try {
+            return holder.get().map(StoredBackup::manifests).orElse(List.of());
+        } catch (ObjectStoreException failed) {
+            if (!isMissingOrCorrupt(failed)) throw failed;
+            return List.of();
+        }
+    }
+
+    private static boolean isMissingOrCorrupt(ObjectStoreException failed) {
+        return failed.failure() == StoreFailure.MISSING || failed.failure() == StoreFailure.CORRUPT;
     }
 
     public Optional<StoredImage> newestImage(String cluster) {

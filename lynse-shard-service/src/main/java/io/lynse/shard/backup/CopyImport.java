@@ -46,7 +46,8 @@ import java.util.stream.Stream;
 public final class CopyImport {
 
     /** The parts of a data directory that are not the member's rows and events. */
-    private static final Set<String> SKIPPED = Set.of("metadata", "warm-up", "lost+found");
+    private static final Set<String> SKIPPED =
+            Set.of("metadata", "segment-cache", "warm-up", "lost+found");
 
     private final ObjectStore store;
     private final Path scratch;

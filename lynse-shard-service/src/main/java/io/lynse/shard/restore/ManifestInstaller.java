@@ -57,7 +57,7 @@ public final class ManifestInstaller implements StoredSnapshots {
     @Override
     public @Nullable SnapshotContents stage(
             String manifestKey, SnapshotReceiver receiver, BooleanSupplier cancelled) {
-        return stage(new BucketReader(store).manifest(manifestKey), receiver, cancelled);
+        return stage(new BucketReader(store).manifestOrCopy(manifestKey), receiver, cancelled);
     }
 
     /**
