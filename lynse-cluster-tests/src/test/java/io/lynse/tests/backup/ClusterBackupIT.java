@@ -4,6 +4,7 @@ import static io.lynse.tests.backup.BackupClient.named;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.config.ClusterConfig;
 import io.lynse.coordinator.config.ClusterConfigFile;
@@ -41,6 +42,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Two groups of one node each. */
@@ -88,26 +90,69 @@ class ClusterBackupIT {
     }
 
     @Test
-    void aBackupHasTheImageAndEveryGroup() throws IOException {
+    void aBackupHasTheImageAndEveryGroupWithItsLogBlocks() throws IOException {
         Path store = directory.resolve("store");
-        BackupClient client = start(Map.of("lynse.store.directory", store.toString()));
+        BackupClient client =
+                start(
+                        Map.of(
+                                "lynse.store.directory",
+                                store.toString(),
+                                "lynse.logs.flush-threshold",
+                                "1B"));
+        client.write(100, 200);
+        // The block is uploaded in the background, and a manifest lists it only after that.
+        var attempts = new AtomicInteger();
+        var reader = new BucketReader(new DirectoryObjectStore(store));
+        await().atMost(Server.TIMEOUT)
+                .until(
+                        () -> {
+                            String name = "attempt-" + attempts.incrementAndGet();
+                            String owner =
+                                    client.run("create", named(name)).path("cluster").asString();
+                            return reader
+                                    .backup(owner, name)
+                                    .orElseThrow()
+                                    .manifests()
+                                    .getFirst()
+                                    .blocks()
+                                    .stream()
+                                    .anyMatch(block -> !block.isLocal());
+                        });
 
         String cluster = client.run("create", named("nightly")).path("cluster").asString();
 
-        StoredBackup backup =
-                new BucketReader(new DirectoryObjectStore(store))
-                        .backup(cluster, "nightly")
-                        .orElseThrow();
+        StoredBackup backup = reader.backup(cluster, "nightly").orElseThrow();
         assertThat(backup.manifests())
                 .extracting(each -> each.group().value())
                 .containsExactly("sg0", "sg1");
         assertThat(backup.manifests().stream().mapToLong(StoredManifest::lastSequence).sum())
-                .isEqualTo(100);
+                .isEqualTo(200);
         assertThat(image(backup).collections()).hasSize(1);
         client.run("verify", named("nightly"));
         assertThat(servers.getFirst().api().post("/cluster/backup/create", Map.of()).status())
                 .as("a member refers to its coordinator")
                 .isEqualTo(409);
+
+        client.api().call("/checkpoint", BackupClient.COLLECTION);
+        stop();
+        servers.clear();
+        List<Path> copies = List.of(directory.resolve("sg0"), directory.resolve("sg1"));
+        var source = new DirectoryObjectStore(store);
+        var other = new DirectoryObjectStore(directory.resolve("other"));
+        assertThatThrownBy(() -> new CopyImport(other, directory).run("copies", copies, _ -> {}))
+                .hasMessageContaining("/blocks/");
+        new CopyImport(source, directory).run("copies", copies, _ -> {});
+        String block =
+                backup.manifests().getFirst().blocks().stream()
+                        .flatMap(each -> each.segments().stream())
+                        .findFirst()
+                        .orElseThrow()
+                        .key();
+        source.delete(block);
+        for (String name : List.of("nightly", "copies")) {
+            assertThat(new BackupVerifier(source).verify(name, _ -> {}).result())
+                    .containsEntry("bad_keys", List.of(block));
+        }
     }
 
     @Test
