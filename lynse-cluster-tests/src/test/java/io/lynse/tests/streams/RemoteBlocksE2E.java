@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lynse.testkit.process.EqualCluster;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.MinioServer;
 import io.lynse.testkit.process.Node;
@@ -28,7 +29,7 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** A standalone node whose log blocks are in MinIO. */
+/** Nodes whose log blocks are in MinIO. */
 class RemoteBlocksE2E {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int CACHE_BYTES = 128 << 10;
@@ -67,6 +68,34 @@ class RemoteBlocksE2E {
             node.kill();
             node.start().awaitReady();
             assertScansAreCorrectAndBounded(node, events);
+        }
+    }
+
+    @Test
+    void equalNodesMoveTheirBlocksAndReadThemAfterANodeIsLost() throws IOException {
+        assumeTrue(MinioServer.isInstalled());
+        try (MinioServer minio =
+                        new MinioServer(Repository.freshDirectory("remote-blocks-store")).start();
+                var cluster =
+                        new EqualCluster(
+                                "remote-blocks-equal",
+                                3,
+                                2,
+                                "--storage-flush-threshold=1kb",
+                                "--storage-upload-interval=1s")) {
+            cluster.withStore(minio.environment()).start();
+            var events = new NumberedEvents(cluster.node(0).api(), "app");
+            events.send(0, 2000, null).orFail("ingest");
+            for (Node node : cluster.nodes()) {
+                await().atMost(TIMEOUT)
+                        .until(() -> metric(node, "lynse_stream_buffered_events") == 0);
+                // A replica deletes its files at its next periodic checkpoint.
+                awaitNoLocalSegments(node);
+            }
+
+            cluster.node(2).kill();
+
+            assertThat(events.stored()).isEqualTo(NumberedEvents.numbers(0, 2000));
         }
     }
 
@@ -131,7 +160,7 @@ class RemoteBlocksE2E {
                 .lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .findFirst()
+                .reduce(Double::sum)
                 .orElseThrow();
     }
 }
