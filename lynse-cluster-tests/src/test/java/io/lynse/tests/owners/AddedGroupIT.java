@@ -160,6 +160,14 @@ class AddedGroupIT {
     }
 
     @Test
+    void checkpointNeedsOnlyTheGroupsOfItsCollection() {
+        create("old");
+        addGroup("sg1", nodes.addresses().get(1).uri()).orFail("add-group");
+        nodes.stop(1);
+        api.postWithRetry("/checkpoint", collectionBody("old")).orFail("checkpoint");
+    }
+
+    @Test
     void collectionRecreatedWhileGroupIsDownHasNoOldRows() throws Exception {
         addGroup("sg1", nodes.addresses().get(1).uri()).orFail("add-group");
         create("docs");

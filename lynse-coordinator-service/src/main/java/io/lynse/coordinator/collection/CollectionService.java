@@ -331,20 +331,36 @@ public final class CollectionService {
      * Makes every primary write a checkpoint, so that acknowledged rows are durable in segments as
      * well as in the log. Each primary also stores the cluster image. Copies of the primaries' data
      * directories are then a complete backup.
+     *
+     * <p>An unavailable group fails the call only if it stores a part of the collection.
      */
-    public void checkpoint(Deadline deadline) {
+    public void checkpoint(CollectionImage collection, Deadline deadline) {
         ClusterImage image = latestImage(deadline);
         groups.allOrThrow(
                 List.copyOf(image.groups().keySet()),
-                group ->
-                        groups.onPrimary(
-                                group,
-                                CHECKPOINT_TIMEOUT,
-                                deadline,
-                                (node, fence, attempt) -> {
-                                    node.checkpoint(fence, image, attempt);
-                                    return true;
-                                }));
+                group -> {
+                    try {
+                        return checkpointGroup(group, image, deadline);
+                    } catch (LynseException failed) {
+                        if (collection.table().groups().contains(group)) throw failed;
+                        log.atWarn()
+                                .addKeyValue("group", group)
+                                .addKeyValue("reason", failed.getMessage())
+                                .log("checkpoint skipped an unavailable shard group");
+                        return false;
+                    }
+                });
+    }
+
+    private boolean checkpointGroup(ShardGroupId group, ClusterImage image, Deadline deadline) {
+        return groups.onPrimary(
+                group,
+                CHECKPOINT_TIMEOUT,
+                deadline,
+                (node, fence, attempt) -> {
+                    node.checkpoint(fence, image, attempt);
+                    return true;
+                });
     }
 
     /** Falls back to the local image, because a checkpoint must work without a metadata quorum. */

@@ -85,7 +85,7 @@ final class ClusterMaintenance implements MaintenanceOperations {
                 name,
                 collection -> {
                     if (durability == Durability.CHECKPOINT) {
-                        collections.checkpoint(deadline);
+                        collections.checkpoint(collection, deadline);
                     }
                     return true;
                 });
