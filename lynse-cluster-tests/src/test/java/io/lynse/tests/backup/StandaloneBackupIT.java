@@ -16,6 +16,7 @@ import io.lynse.tests.inprocess.Server;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 import tools.jackson.databind.JsonNode;
 
@@ -33,8 +34,12 @@ class StandaloneBackupIT {
     }
 
     private Server start(String sweepInterval) {
+        return start("node", sweepInterval);
+    }
+
+    private Server start(String name, String sweepInterval) {
         return Server.node(
-                directory.resolve("node"),
+                directory.resolve(name),
                 "127.0.0.1",
                 FreePorts.find(1).getFirst(),
                 Map.of(
@@ -129,6 +134,42 @@ class StandaloneBackupIT {
             assertThat(reader.manifestOrCopy(kept.key()))
                     .as("what a member restores")
                     .isEqualTo(kept);
+        }
+    }
+
+    @Test
+    void ofTwoCopiesOfADirectoryOnlyOneUploadsAndNeitherSweeps() throws IOException {
+        String cluster;
+        try (Server node = start("1h")) {
+            var client = new BackupClient(node.api());
+            client.createCollection();
+            client.write(0, 100);
+            cluster = client.run("create", named("shared")).path("cluster").asString();
+        }
+        FileSystemUtils.copyRecursively(directory.resolve("node"), directory.resolve("copy"));
+        try (Server node = start("1h");
+                Server copy = start("copy", "1h")) {
+            var loser = new BackupClient(node.api());
+            var winner = new BackupClient(copy.api());
+            // Both nodes have chosen the same epoch after these calls, and neither has claimed it.
+            loser.run("create", named("idle-node"));
+            winner.run("create", named("idle-copy"));
+            winner.write(100, 200);
+            winner.run("create", named("winner"));
+            var reader = new BucketReader(new DirectoryObjectStore(store()));
+            var restorePoint = reader.restorePoint(cluster, BucketLayout.STANDALONE_GROUP);
+
+            assertThat(loser.error("sweep", Map.of())).contains("copy of this data directory");
+            loser.write(200, 300);
+            assertThat(loser.error("create", named("loser")))
+                    .contains("copy of this data directory");
+            assertThat(reader.restorePoint(cluster, BucketLayout.STANDALONE_GROUP))
+                    .isEqualTo(restorePoint);
+            assertThat(winner.error("sweep", Map.of())).contains(BucketLayout.sweepHold(cluster));
+
+            Files.delete(store().resolve(BucketLayout.sweepHold(cluster)));
+            winner.run("sweep", Map.of());
+            winner.run("verify", named("winner"));
         }
     }
 

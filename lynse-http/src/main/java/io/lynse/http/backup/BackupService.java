@@ -19,9 +19,9 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -130,21 +130,22 @@ public final class BackupService implements MeterBinder {
                 manifest.blocks());
     }
 
-    /** A manifest reuses earlier uploads, and the primary cannot notice that one was deleted. */
+    /** A manifest reuses earlier uploads, and the primary checks them only periodically. */
     private void requireObjects(List<StoredManifest> manifests) {
-        var stored = new HashSet<String>();
-        var listedPrefixes = new HashSet<String>();
+        var reader = new BucketReader(store());
         for (StoredManifest manifest : manifests) {
-            for (StoredManifest.ReferencedObject object : manifest.objects()) {
-                String prefix = object.key().substring(0, object.key().lastIndexOf('/') + 1);
-                if (listedPrefixes.add(prefix))
-                    store().list(prefix).forEach(each -> stored.add(each.key()));
-                if (stored.contains(object.key())) continue;
+            Set<String> missing =
+                    reader.missingKeys(
+                            manifest.objects().stream()
+                                    .map(StoredManifest.ReferencedObject::key)
+                                    .toList());
+            if (!missing.isEmpty()) {
                 throw new LynseException(
                         new LynseError.Conflict(
                                 "the checkpoint of shard group %s needs %s, which has been deleted from the store; recover the object, or restart the primary so that it uploads its files again"
                                         .formatted(
-                                                manifest.group(), store().locate(object.key()))));
+                                                manifest.group(),
+                                                store().locate(missing.iterator().next()))));
             }
         }
     }
@@ -166,10 +167,11 @@ public final class BackupService implements MeterBinder {
         GarbageSweep garbage = sweep.orElseThrow();
         return exclusively(
                 progress,
-                () ->
-                        dryRun
-                                ? garbage.dryRun(source.cluster(), Instant.now())
-                                : garbage.run(source.cluster(), Instant.now(), progress));
+                () -> {
+                    if (dryRun) return garbage.dryRun(source.cluster(), Instant.now());
+                    source.requireSoleWriter();
+                    return garbage.run(source.cluster(), Instant.now(), progress);
+                });
     }
 
     private BackupReport exclusively(Consumer<String> progress, Supplier<BackupReport> command) {

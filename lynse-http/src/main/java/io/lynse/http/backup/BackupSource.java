@@ -29,6 +29,13 @@ public interface BackupSource {
      */
     void requireLeader();
 
+    /**
+     * Checks that no other node has taken over the prefix. A cluster's sweep needs no such check.
+     *
+     * @throws LynseException otherwise
+     */
+    default void requireSoleWriter() {}
+
     /** Uploads every write that was acknowledged before this call. */
     UploadedState upload(Deadline deadline, Consumer<String> progress);
 }

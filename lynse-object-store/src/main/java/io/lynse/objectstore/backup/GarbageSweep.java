@@ -104,6 +104,7 @@ public final class GarbageSweep {
         return switch (key) {
             case BucketKey.ImageKey _ -> "metadata superseded before the grace period";
             case BucketKey.ManifestKey _ -> "checkpoint superseded before the grace period";
+            case BucketKey.ClaimKey _ -> "claim of an earlier upload epoch";
             case BucketKey.FileKey _ -> "file of no backup or retained checkpoint";
             case BucketKey.BlockKey _ ->
                     "expired or duplicate log block of no backup or retained checkpoint";

@@ -38,4 +38,7 @@ public sealed interface BucketKey {
      */
     record BlockKey(String cluster, ShardGroupId group, Epoch epoch, long firstSequence)
             implements GroupKey {}
+
+    /** The marker with which one run of a standalone node claims an upload epoch. */
+    record ClaimKey(String cluster, ShardGroupId group, Epoch epoch) implements GroupKey {}
 }

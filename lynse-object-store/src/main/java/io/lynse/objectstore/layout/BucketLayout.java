@@ -6,6 +6,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey.BackupKey;
 import io.lynse.objectstore.layout.BucketKey.BlockKey;
+import io.lynse.objectstore.layout.BucketKey.ClaimKey;
 import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketKey.ImageKey;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
@@ -25,6 +26,8 @@ import java.util.regex.Pattern;
  * CLUSTER/images/META_EPOCH
  * CLUSTER/backups/NAME
  * CLUSTER/restore-plan
+ * CLUSTER/sweep-hold
+ * CLUSTER/groups/GROUP/eEPOCH/claims/TOKEN
  * CLUSTER/groups/GROUP/eEPOCH/manifests/SERIAL
  * CLUSTER/groups/GROUP/eEPOCH/files/SERIAL-CRC32-PATH
  * CLUSTER/groups/GROUP/eEPOCH/blocks/FIRST_SEQUENCE-SEGMENT_ID.seg
@@ -87,6 +90,15 @@ public final class BucketLayout {
 
     public static String restorePlan(String cluster) {
         return clusterPrefix(cluster) + "restore-plan";
+    }
+
+    /** Returns the key of the marker that stops all sweeps until an operator deletes it. */
+    public static String sweepHold(String cluster) {
+        return clusterPrefix(cluster) + "sweep-hold";
+    }
+
+    public static String claimsPrefix(String cluster, ShardGroupId group, Epoch epoch) {
+        return epochPrefix(cluster, group, epoch) + "claims/";
     }
 
     public static String groupsPrefix(String cluster) {
@@ -166,6 +178,7 @@ public final class BucketLayout {
             return switch (levels[4]) {
                 case "manifests" ->
                         Optional.of(new ManifestKey(cluster, group, epoch, number(name)));
+                case "claims" -> Optional.of(new ClaimKey(cluster, group, epoch));
                 case "files" ->
                         Optional.of(new FileKey(cluster, group, epoch, leadingNumber(name)));
                 case "blocks" ->

@@ -20,8 +20,11 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -272,6 +275,17 @@ public final class BucketReader {
         if ((int) crc.getValue() != object.crc32()) {
             throw corrupt(object.key(), "checksum mismatch");
         }
+    }
+
+    /** Returns the keys that have no object, sorted. It lists each of their directories once. */
+    public Set<String> missingKeys(List<String> keys) {
+        var missing = new TreeSet<>(keys);
+        var listed = new HashSet<String>();
+        for (String key : keys) {
+            String prefix = key.substring(0, key.lastIndexOf('/') + 1);
+            if (listed.add(prefix)) store.list(prefix).forEach(info -> missing.remove(info.key()));
+        }
+        return missing;
     }
 
     private <T> List<T> directories(String prefix, Function<String, T> decode) {

@@ -27,13 +27,24 @@ public final class GarbageScan {
      *
      * @param now a time before this call. A backup that is stored during the scan is safe only
      *     because the grace period is measured from before the scan.
-     * @throws ObjectStoreException if a root cannot be read, because any object could be in use
+     * @throws ObjectStoreException if a root cannot be read or the sweep is on hold, because any
+     *     object could be in use
      */
     public static List<ObjectInfo> find(
             ObjectStore store, String cluster, Instant now, Duration grace) {
         var reader = new BucketReader(store);
         Instant cutoff = now.minus(grace);
         List<ObjectInfo> listing = store.list(BucketLayout.clusterPrefix(cluster));
+        String hold = BucketLayout.sweepHold(cluster);
+        if (listing.stream().anyMatch(info -> info.key().equals(hold))) {
+            throw new ObjectStoreException(
+                    ObjectStoreException.StoreFailure.MISCONFIGURED,
+                    "sweeps are on hold, because two copies of one data directory have used this"
+                            + " prefix, and the other copy may need its log blocks. When only one"
+                            + " copy is still needed, delete "
+                            + store.locate(hold),
+                    null);
+        }
         Map<String, StoredManifest> roots =
                 read(reader, SweepPolicy.roots(cluster, listing, cutoff));
         var pinned = new ArrayList<StoredManifest>();

@@ -5,6 +5,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketKey;
 import io.lynse.objectstore.layout.BucketKey.BackupKey;
 import io.lynse.objectstore.layout.BucketKey.BlockKey;
+import io.lynse.objectstore.layout.BucketKey.ClaimKey;
 import io.lynse.objectstore.layout.BucketKey.FileKey;
 import io.lynse.objectstore.layout.BucketKey.GroupKey;
 import io.lynse.objectstore.layout.BucketKey.ImageKey;
@@ -144,6 +145,7 @@ public final class SweepPolicy {
         boolean earlierEpoch = key.epoch().compareTo(horizon.epoch()) < 0;
         return switch (key) {
             case ManifestKey manifest -> earlierEpoch || manifest.serial() < horizon.serial();
+            case ClaimKey _ -> earlierEpoch;
             case FileKey file -> earlierEpoch || file.serial() <= horizon.serial();
             // The epoch proves nothing here: a new primary can inherit the entry that records it.
             case BlockKey block -> roots.stream().allMatch(root -> root.isSettled(block));

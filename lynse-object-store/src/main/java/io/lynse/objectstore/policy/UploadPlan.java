@@ -94,6 +94,13 @@ public final class UploadPlan {
         return new UploadPlan(cluster, group, epoch, serial, files, missing);
     }
 
+    /** Returns the plan after the store has lost files. The next attempt uploads them again. */
+    public UploadPlan lost(Set<String> keys) {
+        var missing = new HashSet<>(missingKeys);
+        missing.addAll(keys);
+        return new UploadPlan(cluster, group, epoch, serial, files, missing);
+    }
+
     public Epoch epoch() {
         return epoch;
     }

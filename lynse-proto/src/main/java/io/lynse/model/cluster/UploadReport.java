@@ -26,6 +26,14 @@ public record UploadReport(
         return new UploadReport(location, 0, 0, null, "");
     }
 
+    /** Returns this report with the given error, unless it already has one. */
+    public UploadReport orError(String error) {
+        return isFailing()
+                ? this
+                : new UploadReport(
+                        location, pendingCheckpoints, pendingBlocks, restorePointAge, error);
+    }
+
     public int pendingUploads() {
         return pendingCheckpoints + pendingBlocks;
     }

@@ -23,6 +23,11 @@ public record StandaloneBackupSource(NodeMembership membership, CheckpointUpload
     }
 
     @Override
+    public void requireSoleWriter() {
+        uploader.requireSoleWriter();
+    }
+
+    @Override
     public UploadedState upload(Deadline deadline, Consumer<String> progress) {
         progress.accept("uploading a checkpoint");
         return new UploadedState(null, List.of(uploader.uploadNow(deadline)));

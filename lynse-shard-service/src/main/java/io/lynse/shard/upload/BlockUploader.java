@@ -109,6 +109,7 @@ public final class BlockUploader implements AutoCloseable {
             delay = uploaded ? Duration.ZERO : POLL_INTERVAL;
             if (uploaded && !backoff.isZero()) log.info("log block uploads resumed");
             backoff = Duration.ZERO;
+            checkpoints.reportBlockError("");
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             delay = onFailure(failure);
         }
@@ -125,6 +126,7 @@ public final class BlockUploader implements AutoCloseable {
             sealIdleBlocks(streams, fence);
             return false;
         }
+        checkpoints.claim(target);
         BlockUpload block = ready.getFirst();
         RecordRemoteBlock entry =
                 block.run(
@@ -139,6 +141,7 @@ public final class BlockUploader implements AutoCloseable {
                         storedKeys);
         if (entry == null) return false;
         requireMemberSupport(streams, entry.getSegments(0).getKey());
+        checkpoints.claim(target);
         append(EntryType.RECORD_REMOTE_BLOCK, entry, fence);
         log.atDebug()
                 .addKeyValue("group", target.group())
@@ -201,11 +204,13 @@ public final class BlockUploader implements AutoCloseable {
 
     /** Returns the delay before the next attempt. */
     private Duration onFailure(Throwable failure) {
+        boolean expected =
+                failure instanceof LynseException || failure instanceof ObjectStoreException;
+        String reason = expected ? String.valueOf(failure.getMessage()) : failure.toString();
+        checkpoints.reportBlockError("log block upload failed: " + reason);
         if (backoff.isZero() && !closed) {
-            boolean expected =
-                    failure instanceof LynseException || failure instanceof ObjectStoreException;
             log.atWarn()
-                    .addKeyValue("reason", expected ? failure.getMessage() : failure.toString())
+                    .addKeyValue("reason", reason)
                     .setCause(expected ? null : failure)
                     .log("log block upload failed; retrying in the background");
         }

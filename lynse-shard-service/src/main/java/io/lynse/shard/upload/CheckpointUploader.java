@@ -65,6 +65,7 @@ public final class CheckpointUploader implements AutoCloseable {
     private @Nullable Term term;
     private boolean uploadEvenIfEmpty;
     private boolean running;
+    private volatile String blockError = "";
 
     private CheckpointUploader(
             UploadResources resources, UploadSource source, IntSupplier pendingBlocks) {
@@ -151,6 +152,46 @@ public final class CheckpointUploader implements AutoCloseable {
         return Optional.ofNullable(currentTerm()).flatMap(now -> now.publisher.confirmedTarget());
     }
 
+    /**
+     * Checks that no copy of this standalone node has taken over the prefix. Blocks.
+     *
+     * @throws LynseException Conflict if one has, which also suspends the uploads. Unavailable if
+     *     this node has not been allowed to upload yet.
+     */
+    public void requireSoleWriter() {
+        Term current;
+        synchronized (this) {
+            current = currentTerm();
+        }
+        if (current == null) return; // An empty node has no objects.
+        if (current.publisher.confirmedTarget().isEmpty()) {
+            throw UploadSource.unavailable(
+                    "this node has not verified the restore point; see the upload status");
+        }
+        try {
+            current.publisher.requireSoleWriter();
+        } catch (LynseException superseded) {
+            throw onFailure(current, superseded);
+        }
+    }
+
+    /** Throws unless this member may write to a result of {@link #target}. Blocks. */
+    void claim(UploadTarget target) {
+        Term current;
+        synchronized (this) {
+            current = currentTerm();
+        }
+        if (current == null || !current.publisher.confirmedTarget().equals(Optional.of(target))) {
+            throw UploadSource.unavailable("this node is stopping, or is no longer the primary");
+        }
+        current.publisher.claimEpoch();
+    }
+
+    /** Sets the reason why log blocks stay local, or clears it with an empty string. */
+    void reportBlockError(String error) {
+        blockError = error;
+    }
+
     /** Returns the state of the uploads, or empty if there is no store. */
     public Optional<UploadReport> report() {
         if (store == null) return Optional.empty();
@@ -161,7 +202,9 @@ public final class CheckpointUploader implements AutoCloseable {
             return Optional.of(
                     current == null
                             ? UploadReport.inactive(location)
-                            : current.schedule.report(location, blocks, System.nanoTime()));
+                            : current.schedule
+                                    .report(location, blocks, System.nanoTime())
+                                    .orError(blockError));
         }
     }
 
@@ -225,7 +268,10 @@ public final class CheckpointUploader implements AutoCloseable {
         Lsn lastChange = source.lastChange();
         if (inspect) {
             StoredManifest found = current.publisher.inspect().orElse(null);
-            if (found != null && source.hasOnlyChecksums(found.lsn(), lastChange)) {
+            if (found != null
+                    && source.isInHistory(found.epoch(), found.lsn())
+                    && source.hasOnlyChecksums(found.lsn(), lastChange)
+                    && current.publisher.isRestorable(found)) {
                 return onCovered(current, found, lastChange, startNanos, false);
             }
             synchronized (this) {

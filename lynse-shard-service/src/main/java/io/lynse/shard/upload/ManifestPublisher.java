@@ -24,19 +24,24 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads and replaces a group's restore point during one primary epoch, or during one run of a
  * standalone node. Its methods block, and only one thread at a time may call them.
  */
 final class ManifestPublisher {
+    /** Every this many uploads, the publisher checks that the reused objects still exist. */
+    private static final int UPLOADS_PER_CHECK = 10;
+
     private final ObjectStore store;
     private final BucketReader bucket;
     private final UploadSource source;
     private final UploadTarget target;
     private volatile @Nullable UploadPlan plan; // Null until an inspection has succeeded.
     private @Nullable String aheadKey;
-    private boolean published;
+    private volatile @Nullable EpochClaim claim; // Only a standalone node has one.
+    private int uploadsUntilCheck;
     private volatile boolean replacementAllowed;
 
     ManifestPublisher(ObjectStore store, UploadSource source, UploadTarget target) {
@@ -52,6 +57,18 @@ final class ManifestPublisher {
                 .map(known -> new UploadTarget(target.cluster(), target.group(), known.epoch()));
     }
 
+    /** Throws Conflict if another standalone node has taken over the prefix. Thread-safe. */
+    void requireSoleWriter() {
+        EpochClaim own = claim;
+        if (own != null) own.verify();
+    }
+
+    /** Like {@link #requireSoleWriter}, and claims the epoch for a write. Thread-safe. */
+    void claimEpoch() {
+        EpochClaim own = claim;
+        if (own != null) own.acquire();
+    }
+
     /** Makes {@link #inspect} ignore the restore points of earlier epochs. Thread-safe. */
     void allowReplacement() {
         replacementAllowed = true;
@@ -63,6 +80,8 @@ final class ManifestPublisher {
      * @throws LynseException Conflict if the store has newer data than this member
      */
     Optional<StoredManifest> inspect() {
+        requireSoleWriter();
+        uploadsUntilCheck = 0;
         Optional<StoredManifest> found =
                 readRestorePoint()
                         .filter(
@@ -73,18 +92,16 @@ final class ManifestPublisher {
         if (found.isPresent() && (known == null || !found.get().epoch().equals(known.epoch()))) {
             requireNotAhead(found.get(), known == null ? target.epoch() : known.epoch());
         }
-        if (known != null
-                && published
-                && found.filter(it -> it.epoch().equals(known.epoch())).isEmpty()) {
-            // The store has lost this epoch's manifests, so its files cannot be reused either.
-            plan = known.next(List.of());
-            published = false;
-        }
         if (known == null) {
             Epoch epoch =
                     target.needsEpoch()
                             ? bucket.highestEpoch(target.cluster(), target.group()).next()
                             : target.epoch();
+            if (target.needsEpoch()) {
+                claim =
+                        new EpochClaim(
+                                store, new UploadTarget(target.cluster(), target.group(), epoch));
+            }
             plan = UploadPlan.start(target.cluster(), target.group(), epoch);
         }
         return found;
@@ -110,6 +127,7 @@ final class ManifestPublisher {
                                         found.epoch(), found.lsn(), source.history()));
         if (!laterEpoch && !laterWrites) return;
         if (!source.isAsynchronous()) aheadKey = found.key();
+        if (target.needsEpoch()) EpochClaim.holdSweeps(store, target.cluster());
         String manifests =
                 BucketLayout.manifestsPrefix(found.cluster(), found.group(), found.epoch());
         // A manifest of a lower epoch could never replace one of a later epoch.
@@ -129,11 +147,51 @@ final class ManifestPublisher {
                                         discard)));
     }
 
-    /** Takes a checkpoint, uploads its missing files, and then stores its manifest. */
+    /**
+     * Returns whether the store has all files of a manifest.
+     *
+     * @throws LynseException Conflict if it has the files, but lacks a log block
+     */
+    boolean isRestorable(StoredManifest manifest) {
+        if (!missingFiles(manifest.files()).isEmpty()) return false;
+        requireBlocks(manifest);
+        return true;
+    }
+
+    private Set<String> missingFiles(List<ManifestFile> files) {
+        return bucket.missingKeys(files.stream().map(ManifestFile::key).toList());
+    }
+
+    private void requireBlocks(StoredManifest manifest) {
+        Set<String> missing =
+                bucket.missingKeys(
+                        manifest.blocks().stream()
+                                .flatMap(block -> block.segments().stream())
+                                .map(ManifestSegment::key)
+                                .toList());
+        if (missing.isEmpty()) return;
+        throw new LynseException(
+                new LynseError.Conflict(
+                        ("the restore point is incomplete, because the store has lost log segments"
+                             + " (%d, including %s). Put the objects back, or drop their stream")
+                                .formatted(
+                                        missing.size(), store.locate(missing.iterator().next()))));
+    }
+
+    /**
+     * Takes a checkpoint, uploads its missing files, and then stores its manifest. A lost log block
+     * is reported after that, so that the other data still reaches the store.
+     */
     StoredManifest publish() {
         source.requireIntact();
         Instant completeUntil = Instant.now();
         source.requireTarget(target);
+        claimEpoch();
+        boolean check = uploadsUntilCheck == 0;
+        if (check) {
+            UploadPlan known = Objects.requireNonNull(plan, "inspect must be called first");
+            plan = known.lost(missingFiles(known.files()));
+        }
         StoredManifest manifest;
         try (SnapshotLease lease = source.lease()) {
             StreamInventory inventory = StreamInventory.of(lease);
@@ -149,9 +207,11 @@ final class ManifestPublisher {
         }
         // The upload may have taken long, so corruption may have been found in the meantime.
         source.requireIntact();
+        claimEpoch();
         source.requireTarget(target);
         store.put(manifest.key(), manifest.encode());
-        published = true;
+        if (check) requireBlocks(manifest);
+        uploadsUntilCheck = (check ? UPLOADS_PER_CHECK : uploadsUntilCheck) - 1;
         return manifest;
     }
 

@@ -34,4 +34,16 @@ final class RestorePointPolicy {
                 .filter(end -> end.epoch().compareTo(uploadedIn) > 0)
                 .isPresent();
     }
+
+    /** Returns whether the log proves that no later epoch has assigned the LSN again. */
+    static boolean isInHistory(Epoch uploadedIn, Lsn restorePoint, LocalHistory local) {
+        if (restorePoint.equals(Lsn.NONE)) return true;
+        // Epochs only increase, so a later entry also proves it for a trimmed one.
+        return restorePoint.compareTo(local.applied()) <= 0
+                && local.epochs().stream()
+                        .anyMatch(
+                                end ->
+                                        end.last().compareTo(restorePoint) >= 0
+                                                && end.epoch().compareTo(uploadedIn) <= 0);
+    }
 }

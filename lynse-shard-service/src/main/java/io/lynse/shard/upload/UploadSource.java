@@ -4,6 +4,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.shard.membership.Fence;
 import io.lynse.shard.membership.NodeMembership;
@@ -97,6 +98,16 @@ final class UploadSource implements AutoCloseable {
         // With asynchronous replication, a normal failover can assign an LSN again.
         return new LocalHistory(
                 log.firstLsn(), log.appliedLsn(), isAsynchronous() ? List.of() : log.epochs());
+    }
+
+    /** Returns whether a restore point is known to be a state of this member's history. */
+    boolean isInHistory(Epoch uploadedIn, Lsn restorePoint) {
+        if (assignment() == null) return true;
+        ReplicatedLog log = storage.log();
+        return RestorePointPolicy.isInHistory(
+                uploadedIn,
+                restorePoint,
+                new LocalHistory(log.firstLsn(), log.appliedLsn(), log.epochs()));
     }
 
     boolean isAsynchronous() {

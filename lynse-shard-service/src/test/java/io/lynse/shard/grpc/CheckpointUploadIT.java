@@ -12,6 +12,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.cluster.UploadReport;
+import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ConfiguredStore;
@@ -166,6 +167,55 @@ class CheckpointUploadIT extends PromotedShard {
     }
 
     @Test
+    void lostFilesAreUploadedAgainWithoutAFailure() {
+        write(1);
+        uploadNow();
+        restorePoint().files().forEach(file -> store.delete(file.key()));
+        for (int i = 0; i < 9; i++) {
+            write(1);
+            uploadNow();
+        }
+        assertRestorePointIsComplete();
+    }
+
+    @Test
+    void aNewEpochReplacesARestorePointThatLacksAFile() throws IOException {
+        write(1);
+        uploadNow();
+        store.delete(restorePoint().files().getFirst().key());
+        restartInEpoch(2);
+        awaitUploaded();
+        assertRestorePointIsComplete();
+    }
+
+    @Test
+    void aLostBlockFailsTheUploadsUntilItIsPutBack() throws IOException {
+        write(1);
+        uploadNow();
+        String key = BucketLayout.blockSegment(CLUSTER, GROUP, new Epoch(1), 1, 7);
+        var segment = new StoredManifest.ManifestSegment(key, 1, 0);
+        var block = new StoredManifest.ManifestBlock("app", 1, List.of(segment));
+        var manifest =
+                new StoredManifest(
+                        CLUSTER,
+                        GROUP,
+                        new Epoch(1),
+                        99,
+                        restorePoint().lsn(),
+                        Instant.now(),
+                        1,
+                        restorePoint().files(),
+                        List.of(block));
+        store.put(manifest.key(), manifest.encode());
+        restartInEpoch(2);
+        assertUploadFails(LynseError.Conflict.class, store.locate(key));
+        assertThat(report().lastError()).contains(key);
+
+        store.put(key, new byte[1]);
+        assertThat(uploadNow()).isEqualTo(manifest.key());
+    }
+
+    @Test
     void aCorruptFileIsNotUploaded() {
         StoredManifest before = restorePoint();
         write(1);
@@ -228,6 +278,34 @@ class CheckpointUploadIT extends PromotedShard {
         uploader.allowReplacement();
         assertThat(uploadNow()).isEqualTo(restorePoint().key());
         assertThat(restorePoint().epoch()).isEqualTo(new Epoch(3));
+    }
+
+    @Test
+    void anAsynchronousFailoverReplacesADiscardedHistoryWithTheSameLsn() throws IOException {
+        write(1);
+        uploadNow();
+        uploader.close();
+        restart();
+        shard.promoteAfterRestart(2);
+        await().until(() -> shard.member.servingFence() != null);
+        shard.probe(RunningShard.view(2, 3).toBuilder().setAsync(true).build());
+        write(2);
+        var discarded =
+                new StoredManifest(
+                        CLUSTER,
+                        GROUP,
+                        new Epoch(1),
+                        99,
+                        shard.engine.appliedLsn(),
+                        Instant.now(),
+                        0,
+                        restorePoint().files(),
+                        List.of());
+        store.put(discarded.key(), discarded.encode());
+
+        startUploader();
+
+        assertThat(uploadNow()).isEqualTo(restorePoint().key()).isNotEqualTo(discarded.key());
     }
 
     @Test

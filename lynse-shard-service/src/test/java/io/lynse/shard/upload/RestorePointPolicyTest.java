@@ -36,4 +36,18 @@ class RestorePointPolicyTest {
         assertThat(RestorePointPolicy.isAhead(new Epoch(epoch), new Lsn(lsn), LOCAL))
                 .isEqualTo(ahead);
     }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "the same state,                           5, 30, true",
+        "inherited entries of a later uploader,    4, 20, true",
+        "an empty group,                           1,  0, true",
+        "a trimmed entry of an unknown epoch,      2,  9, false",
+        "a longer log,                             5, 31, false",
+        "the same LSN in a discarded history,      3, 30, false"
+    })
+    void provesTheHistory(String when, long epoch, long lsn, boolean proven) {
+        assertThat(RestorePointPolicy.isInHistory(new Epoch(epoch), new Lsn(lsn), LOCAL))
+                .isEqualTo(proven);
+    }
 }
