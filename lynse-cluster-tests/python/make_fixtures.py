@@ -3,7 +3,7 @@
 
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
-ARCHIVE is node.zip, cluster.zip or equal-nodes.zip. By default, the script writes all three.
+ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip or object-store.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
@@ -38,6 +38,8 @@ CLUSTER_PORT_OFFSET = 10
 DATABASE = "released"
 DIMENSION = 8
 GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows.
+BLOCK_EVENTS = 250  # This many lines exceed the flush threshold of start_log_node, so they seal a block.
+ZSTD_MAGIC = bytes.fromhex("28b52ffd")
 TIMEOUT_SECONDS = 180
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -46,8 +48,10 @@ def uri(port: int) -> str:
     return f"http://{HOST}:{port}"
 
 
-def send(port: int, path: str, body: Json | bytes | None = None, key: str | None = None) -> bytes:
+def send(port: int, path: str, body: Json | bytes | None = None, key: str | None = None,
+         more_headers: dict[str, str] | None = None) -> bytes:
     headers = {"Content-Type": "application/octet-stream" if isinstance(body, bytes) else "application/json"}
+    headers |= more_headers or {}
     if key:
         headers["Idempotency-Key"] = key
     data = json.dumps(body).encode() if isinstance(body, dict) else body
@@ -279,14 +283,17 @@ def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive:
     nodes = {name: node_state(name, port) for name, port in ports.items()}
     servers.kill()
     require(bool(commits) and commits == lucene_commits(folder), "the last writes were flushed; run the script again")
-    expected = {"host": HOST, "nodes": nodes, "exchanges": exchanges, **more}
+    write_archive(folder, archive, {"host": HOST, "nodes": nodes, "exchanges": exchanges, **more})
+
+
+def write_archive(folder: Path, archive: Path, expected: Json) -> None:
     (folder / "expected.json").write_text(json.dumps(expected, separators=(",", ":")))
     with zipfile.ZipFile(archive, "x", zipfile.ZIP_DEFLATED, compresslevel=9) as output:
         for path in sorted(folder.rglob("*")):
             # The coordinator's lock file identifies the machine that ran this script.
             if not path.name.endswith("cache.json.lock"):
                 output.write(path, path.relative_to(folder))
-    print(f"{archive}: {archive.stat().st_size} bytes, {len(exchanges)} exchanges, {nodes}")
+    print(f"{archive}: {archive.stat().st_size} bytes, {len(expected['exchanges'])} exchanges")
 
 
 def make_node(servers: Servers, archive: Path) -> None:
@@ -388,8 +395,146 @@ cluster:
            cluster_id=info()["cluster_id"], topology=info()["topology"])
 
 
+def log_line(number: int) -> str:
+    """Returns a JSON, key=value or plain line. Each line has its own timestamp, so the order of events is defined."""
+    timestamp = f"2026-01-15T08:{number // 60:02}:{number % 60:02}.{number % 997:03}Z"
+    host, level = f"web-{number % 4}", "error" if number % 7 == 0 else "info"
+    if number % 3 == 0:
+        event: Json = {"time": timestamp, "host": host, "level": level, "n": number,
+                       "http": {"status": 200 + number % 5}}
+        if number % 10 == 0:
+            event |= {"ratio": number + 0.5, "flag": number % 20 == 0, "none": None, "text": "Größe 八 🙂",
+                      "large": 2**53 + 1, "negative": -number, "list": [1, "two"]}
+        return json.dumps(event, ensure_ascii=False)
+    if number % 3 == 1:
+        return f'{timestamp} host={host} level={level} n={number} ratio=unknown text="order {number % 11} was paid"'
+    return f"{timestamp} worker {number % 13} {'hit a timeout' if level == 'error' else 'finished'} in the export job"
+
+
+class LogWorkload:
+    """Two log streams and a vector collection on a single node, with a model of the stored lines."""
+
+    QUERIES = (
+        "from app timeout",
+        "from app, system level=error n>=100 | table _time, index, host, n, text",
+        "from app, system | stats count, sum(n) as total by index, level | sort index, level",
+        "from system | timechart span=5m count",
+    )
+
+    def __init__(self) -> None:
+        self.lines: list[str] = []
+        self.keyed_writes: list[Json] = []
+        self.collection = Collection(NODE_PORT, "flat32")
+
+    def ingest(self, stream: str, count: int, key: str | None = None) -> None:
+        lines = [log_line(len(self.lines) + offset) for offset in range(count)]
+        self.lines += lines
+        path, body, headers = "/api/v1/ingest/raw", "\n".join(lines), {"X-Index": stream, "Content-Type": "text/plain"}
+        response = json.loads(send(NODE_PORT, path, body.encode(), key, headers))["data"]
+        if key:
+            self.keyed_writes.append({"path": path, "key": key, "headers": headers,
+                                      "request": body, "response": response})
+
+    def write_segments(self, servers: Servers, *flags: str) -> None:
+        """Gives each stream sealed blocks and an open block, with segments of both codecs. Stops the node."""
+        start_log_node(servers, "--storage-compression", "lz4", *flags)
+        call(NODE_PORT, "/create_database", {"database_name": DATABASE})
+        self.collection.create("float32")
+        self.collection.write("/add", mixed_ids(0, 40))
+        for stream in ("app", "system"):
+            self.ingest(stream, BLOCK_EVENTS)
+        self.ingest("system", 40, key="flushed")
+        servers.stop()
+        start_log_node(servers, "--storage-compression", "zstd", *flags)
+        self.ingest("app", BLOCK_EVENTS)
+        for stream in ("app", "system"):
+            self.ingest(stream, 40)
+        servers.stop()
+        zstd = {ZSTD_MAGIC in segment.read_bytes() for segment in servers.folder.glob("node/**/*.seg")}
+        require(zstd == {True, False}, "the node does not have segments of both codecs")
+
+    def write_more(self, key: str) -> None:
+        self.ingest("app", 20, key)
+        self.ingest("system", 20)
+        self.collection.write("/add", mixed_ids(len(self.lines), len(self.lines) + 5), key)
+
+    def record(self) -> Json:
+        """Verifies the stored events against the model, and returns requests with the release's responses."""
+        path = "/api/v1/query"
+        requests: list[Json] = [{"q": query, "limit": 5_000} for query in ("from app, system", *self.QUERIES)]
+        queries: list[Json] = [
+            {"path": path, "request": request, "response": json.loads(send(NODE_PORT, path, request))["data"]}
+            for request in requests]
+        require([event["_raw"] for event in queries[0]["response"]["events"]] == self.lines,
+                "the streams do not hold the lines that were written")
+        require(all(query["response"].get("events") or query["response"].get("rows") for query in queries),
+                "a query has no result")
+        return {"events": len(self.lines), "exchanges": self.keyed_writes + queries + self.collection.record()}
+
+    def finish(self, servers: Servers, archive: Path, write_last: Callable[[], None] = lambda: None,
+               **more: Any) -> None:
+        """Writes the entries that stay in the log, kills the node and archives its directories."""
+        def manifests() -> set[Path]:
+            return {*servers.folder.glob("node/**/manifest_*"), *servers.folder.glob("store/**/manifests/*")}
+
+        before = manifests()
+        write_last()
+        self.write_more("unflushed")
+        expected = self.record()
+        servers.kill()
+        require(bool(before) and before == manifests(), "the last writes were flushed; run the script again")
+        write_archive(servers.folder, archive, expected | more)
+
+
+def start_log_node(servers: Servers, *flags: str) -> None:
+    servers.launch(NODE_PORT, "server", "--host", HOST, "--port", str(NODE_PORT), "--data-dir", "node",
+                   "--storage-flush-threshold", "16kb", *flags)
+    servers.await_ready()
+
+
+def make_streams(servers: Servers, archive: Path) -> None:
+    workload = LogWorkload()
+    workload.write_segments(servers)
+    start_log_node(servers)
+    workload.finish(servers, archive)
+
+
+def make_object_store(servers: Servers, archive: Path) -> None:
+    """The backup, the restore point and the data directory hold three successive states."""
+    def await_pending_uploads(count: int) -> None:
+        wait_until(f"{count} uploads are pending", lambda: metric(NODE_PORT, "lynse_pending_uploads") == count)
+
+    def block_objects() -> int:
+        return sum(path.is_file() for path in servers.folder.glob("store/**/blocks/**/*"))
+
+    def upload_checkpoint() -> None:
+        workload.collection.call("/checkpoint")
+        await_pending_uploads(0)
+
+    def move_a_block() -> None:
+        """Leaves the entry that records a remote block only in the write-ahead log."""
+        before = block_objects()
+        workload.ingest("app", BLOCK_EVENTS)
+        wait_until("the block is in the store", lambda: block_objects() > before)
+        await_pending_uploads(1)  # The checkpoint stays pending.
+
+    flags = ("--storage-object-store-dir", "store", "--storage-upload-interval", "1h")
+    workload = LogWorkload()
+    workload.write_segments(servers, *flags)
+    start_log_node(servers, *flags)
+    wait_until("three blocks are in the store", lambda: block_objects() >= 3)
+    upload_checkpoint()
+    job = {"job": call(NODE_PORT, "/cluster/backup/create", {"name": "released"})["job"]}
+    wait_until("the backup exists", lambda: call(NODE_PORT, "/cluster/backup/progress", job)["state"] == "done")
+    backup = workload.record()
+    workload.write_more("uploaded")
+    upload_checkpoint()
+    workload.finish(servers, archive, move_a_block, backup=backup, restore_point=workload.record())
+
+
 def main() -> None:
-    makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes}
+    makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
+              "streams.zip": make_streams, "object-store.zip": make_object_store}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,12 @@ record Fixture(Path root, JsonNode expected) {
 
     /** The format versions that have an archive of equal nodes. */
     static final List<String> EQUAL_NODE_VERSIONS = List.of("v2");
+
+    /** The format versions that have an archive of a node with log streams. */
+    static final List<String> STREAM_VERSIONS = List.of("v3");
+
+    /** The format versions that have an archive of a node with an object store. */
+    static final List<String> OBJECT_STORE_VERSIONS = List.of("v4");
 
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
@@ -65,6 +72,11 @@ record Fixture(Path root, JsonNode expected) {
             }
         }
         return new Fixture(root, Api.JSON.readTree(root.resolve("expected.json")));
+    }
+
+    /** Returns the fixture with the responses of an earlier state, such as that of its backup. */
+    Fixture at(String state) {
+        return new Fixture(root, expected.required(state));
     }
 
     /**
@@ -118,9 +130,18 @@ record Fixture(Path root, JsonNode expected) {
             var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
             if (exchange.has("key")) headers.put("Idempotency-Key", exchange.get("key").asString());
             String description = path + " " + exchange.get("request");
-            byte[] request = Api.JSON.writeValueAsBytes(exchange.get("request"));
+            exchange.path("headers")
+                    .forEachEntry((name, value) -> headers.put(name, value.asString()));
+            JsonNode body = exchange.get("request");
+            byte[] request =
+                    body.isString()
+                            ? body.asString().getBytes(StandardCharsets.UTF_8)
+                            : Api.JSON.writeValueAsBytes(body);
             JsonNode response =
-                    api.send("POST", path, headers, request).orFail(description).params();
+                    api.send("POST", path, headers, request)
+                            .orFail(description)
+                            .json()
+                            .path(path.startsWith("/api/v1/") ? "data" : "params");
             assertContains(response, exchange.get("response"), description, "");
         }
     }
