@@ -291,7 +291,7 @@ public class ShardNode {
                 membership,
                 clock,
                 new CollectionLimits(api.maxCollectionVectors(), api.maxCollectionVectorBytes()),
-                uploader::requestUpload);
+                uploader::uploadAfterCheckpoint);
     }
 
     @Bean

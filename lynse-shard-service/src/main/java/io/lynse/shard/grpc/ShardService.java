@@ -341,7 +341,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         new CheckpointImage(begun, request.getClusterImage())
                                 .write(engine.directory());
                     }
-                    if (uploader != null) uploader.requestUpload();
+                    if (uploader != null) uploader.uploadAfterCheckpoint();
                     return CheckpointReply.newBuilder().setFoldedLsn(lsn.value()).build();
                 });
     }

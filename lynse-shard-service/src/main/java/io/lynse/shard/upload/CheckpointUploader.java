@@ -35,6 +35,9 @@ import java.util.function.IntSupplier;
  */
 public final class CheckpointUploader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
+    /** How long a client's checkpoint waits for its upload. */
+    private static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(10);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /** The state of one primary epoch. The uploader's lock guards the mutable parts. */
@@ -96,13 +99,23 @@ public final class CheckpointUploader implements AutoCloseable {
         return uploader;
     }
 
-    /** Starts an upload soon if the restore point lacks a write. Never blocks or fails. */
-    public synchronized void requestUpload() {
-        Term current = currentTerm();
-        if (current == null || current.schedule.covers(source.lastChange())) return;
-        // During an outage, frequent checkpoints must not defeat the backoff.
-        if (!current.schedule.isFailing()) current.schedule.request();
-        startIfDue(current);
+    /**
+     * Starts an upload after a client's checkpoint, and waits for it for a limited time. Does not wait during an outage, and never fails.
+     */
+    public void uploadAfterCheckpoint() {
+        CompletableFuture<String> result;
+        synchronized (this) {
+            Term current = currentTerm();
+            if (current == null || current.schedule.isFailing() || current.schedule.covers(source.lastChange())) return;
+            result = current.nextResult;
+            current.schedule.request();
+            startIfDue(current);
+        }
+        try {
+            await(result, Deadline.after(CHECKPOINT_WAIT));
+        } catch (LynseException notUploaded) {
+            // The checkpoint is on the local disk, and the status reports the pending upload.
+        }
     }
 
     /**

@@ -78,7 +78,7 @@ class CheckpointUploadIT extends PromotedShard {
         assertThat(report().pendingUploads()).isOne();
         assertThat(report().restorePointAge()).isPositive();
 
-        uploader.requestUpload();
+        uploader.uploadAfterCheckpoint();
         awaitUploaded();
 
         assertThat(restorePoint().lsn()).isEqualTo(shard.engine.appliedLsn());
@@ -319,7 +319,7 @@ class CheckpointUploadIT extends PromotedShard {
                 };
         try {
             write(1);
-            uploader.requestUpload();
+            Thread.startVirtualThread(uploader::uploadAfterCheckpoint);
             await().until(hanging::isDone);
             write(1);
             shard.engine.checkpoint();
