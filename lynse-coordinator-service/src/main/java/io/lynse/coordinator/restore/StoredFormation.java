@@ -14,9 +14,9 @@ import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
-import io.lynse.objectstore.layout.ClusterSummary;
 import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredImage;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
@@ -79,7 +79,7 @@ public final class StoredFormation implements FirstImageSource {
         }
         var sources = new RestoreSources(store);
         if (!settings.isRequested()) {
-            List<ClusterSummary> current = new BucketReader(store).currentClusters();
+            List<StoredCluster> current = new BucketReader(store).currentClusters();
             if (current.isEmpty()) return Optional.empty();
             throw new ConfigException(
                     "refusing to form a new cluster: " + sources.usedPrefixMessage(current));

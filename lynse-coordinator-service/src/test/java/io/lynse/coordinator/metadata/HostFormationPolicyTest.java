@@ -75,8 +75,11 @@ class HostFormationPolicyTest {
                                                 FormationDecision.Fail.class,
                                                 fail ->
                                                         assertThat(fail.reason())
-                                                                .contains("cluster.seeds")
-                                                                .doesNotContain("--")));
+                                                                .contains(
+                                                                        "cluster.seeds",
+                                                                        "--restore-from-bucket")
+                                                                .doesNotContainPattern(
+                                                                        "--(?!restore-from-)")));
     }
 
     @Test

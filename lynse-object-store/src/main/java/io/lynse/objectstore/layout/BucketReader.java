@@ -6,7 +6,7 @@ import io.lynse.objectstore.layout.BucketKey.BackupKey;
 import io.lynse.objectstore.layout.BucketKey.ImageKey;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketKey.RestorePlanKey;
-import io.lynse.objectstore.layout.ClusterSummary.ClusterOrigin;
+import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
 import io.lynse.objectstore.layout.StoredManifest.ReferencedObject;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStore.ObjectInfo;
@@ -55,8 +55,8 @@ public final class BucketReader {
     }
 
     /** Returns the clusters that have published an image or a manifest, sorted by id. */
-    public List<ClusterSummary> clusters() {
-        var clusters = new ArrayList<ClusterSummary>();
+    public List<StoredCluster> clusters() {
+        var clusters = new ArrayList<StoredCluster>();
         for (String cluster : clusterIds()) {
             var newest = new ArrayList<ObjectInfo>();
             last(BucketLayout.imagesPrefix(cluster), ImageKey.class).ifPresent(newest::add);
@@ -69,17 +69,17 @@ public final class BucketReader {
                     .ifPresent(
                             time ->
                                     clusters.add(
-                                            new ClusterSummary(cluster, time, origin(cluster))));
+                                            new StoredCluster(cluster, time, origin(cluster))));
         }
         return clusters;
     }
 
     /**
-     * Returns the clusters that no restore has superseded, see {@link ClusterSummary#current}. If
+     * Returns the clusters that no restore has superseded, see {@link StoredCluster#current}. If
      * there are several, the operator must choose one.
      */
-    public List<ClusterSummary> currentClusters() {
-        return ClusterSummary.current(clusters());
+    public List<StoredCluster> currentClusters() {
+        return StoredCluster.current(clusters());
     }
 
     private @Nullable ClusterOrigin origin(String cluster) {

@@ -3,7 +3,7 @@ package io.lynse.objectstore.restore;
 import io.lynse.objectstore.layout.BucketKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
-import io.lynse.objectstore.layout.ClusterSummary;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
 import io.lynse.objectstore.store.ObjectStoreException.StoreFailure;
@@ -39,7 +39,7 @@ public final class GuardedObjectStore implements ObjectStore {
     private void admit(String cluster) {
         if (admitted.contains(cluster)) return;
         var reader = new BucketReader(store);
-        List<ClusterSummary> published = reader.clusters();
+        List<StoredCluster> published = reader.clusters();
         if (!published.isEmpty()
                 && published.stream().noneMatch(each -> each.cluster().equals(cluster))
                 && reader.restorePlan(cluster).isEmpty()) {

@@ -4,8 +4,8 @@ import io.lynse.error.LynseException;
 import io.lynse.objectstore.layout.BucketKey.ManifestKey;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
-import io.lynse.objectstore.layout.ClusterSummary;
 import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.objectstore.store.ObjectStoreException;
@@ -37,7 +37,7 @@ public final class RestoreSources {
     }
 
     /** Returns the message for empty nodes beside a prefix in which these clusters have data. */
-    public String usedPrefixMessage(List<ClusterSummary> clusters) {
+    public String usedPrefixMessage(List<StoredCluster> clusters) {
         return "the data directory is empty, but "
                 + store.locate("")
                 + " already has the data of "
@@ -47,7 +47,7 @@ public final class RestoreSources {
                 + " choose another prefix with storage.s3_prefix";
     }
 
-    static String describe(List<ClusterSummary> clusters) {
+    static String describe(List<StoredCluster> clusters) {
         return clusters.stream()
                 .map(
                         each ->
@@ -125,7 +125,7 @@ public final class RestoreSources {
     }
 
     private StoredBackup newest(Instant now) {
-        List<ClusterSummary> current = reader.currentClusters();
+        List<StoredCluster> current = reader.currentClusters();
         if (current.size() > 1) {
             throw refused(
                     store.locate("")

@@ -76,12 +76,12 @@ class BucketReaderTest {
         var plan = new StoredRestorePlan("b", NOW, reader.latestState("a", NOW).orElseThrow());
         store.put(plan.key(), plan.encode());
         assertThat(reader.currentClusters())
-                .extracting(ClusterSummary::cluster)
+                .extracting(StoredCluster::cluster)
                 .containsExactly("a");
 
         storeImage("b");
         assertThat(reader.currentClusters())
-                .extracting(ClusterSummary::cluster)
+                .extracting(StoredCluster::cluster)
                 .containsExactly("b");
         assertThat(reader.latestState("b", NOW).orElseThrow().manifests()).containsExactly(source);
 

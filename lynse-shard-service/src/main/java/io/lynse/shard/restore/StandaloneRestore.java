@@ -7,9 +7,9 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.objectstore.layout.BucketLayout;
 import io.lynse.objectstore.layout.BucketReader;
-import io.lynse.objectstore.layout.ClusterSummary;
 import io.lynse.objectstore.layout.DeploymentKind;
 import io.lynse.objectstore.layout.StoredBackup;
+import io.lynse.objectstore.layout.StoredCluster;
 import io.lynse.objectstore.layout.StoredManifest;
 import io.lynse.objectstore.layout.StoredRestorePlan;
 import io.lynse.objectstore.restore.RestoreSources;
@@ -143,14 +143,14 @@ public final class StandaloneRestore implements AutoCloseable {
     private Optional<StoredBackup> interrupted(ObjectStore store, boolean mayJoinCluster) {
         var reader = new BucketReader(store);
         String self = storage.nodeId().value();
-        List<ClusterSummary> current = reader.currentClusters();
+        List<StoredCluster> current = reader.currentClusters();
         Optional<StoredManifest> own = reader.restorePoint(self, BucketLayout.STANDALONE_GROUP);
         if (own.isPresent() && own.get().lsn().equals(Lsn.NONE)) return Optional.empty();
         if (own.isEmpty()) {
             Optional<StoredRestorePlan> plan = reader.restorePlan(self);
             if (plan.isPresent()) return plan.map(StoredRestorePlan::source);
         }
-        List<ClusterSummary> blocking =
+        List<StoredCluster> blocking =
                 current.stream()
                         .filter(
                                 each ->

@@ -35,6 +35,7 @@ import java.util.function.IntSupplier;
  */
 public final class CheckpointUploader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
+
     /** How long a client's checkpoint waits for its upload. */
     private static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(10);
 
@@ -100,13 +101,16 @@ public final class CheckpointUploader implements AutoCloseable {
     }
 
     /**
-     * Starts an upload after a client's checkpoint, and waits for it for a limited time. Does not wait during an outage, and never fails.
+     * Starts an upload after a client's checkpoint, and waits for it for a limited time. Does not
+     * wait during an outage, and never fails.
      */
     public void uploadAfterCheckpoint() {
         CompletableFuture<String> result;
         synchronized (this) {
             Term current = currentTerm();
-            if (current == null || current.schedule.isFailing() || current.schedule.covers(source.lastChange())) return;
+            if (current == null
+                    || current.schedule.isFailing()
+                    || current.schedule.covers(source.lastChange())) return;
             result = current.nextResult;
             current.schedule.request();
             startIfDue(current);

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param lastUpload when its newest image or restore point was stored
  * @param origin null unless the cluster was created by a restore
  */
-public record ClusterSummary(String cluster, Instant lastUpload, @Nullable ClusterOrigin origin) {
+public record StoredCluster(String cluster, Instant lastUpload, @Nullable ClusterOrigin origin) {
 
     /**
      * The restore that created a cluster.
@@ -30,18 +30,18 @@ public record ClusterSummary(String cluster, Instant lastUpload, @Nullable Clust
      * are related if restores connect them. A cluster is superseded if a related cluster was
      * restored after its last upload. A source that keeps running therefore stays current.
      */
-    public static List<ClusterSummary> current(List<ClusterSummary> clusters) {
+    public static List<StoredCluster> current(List<StoredCluster> clusters) {
         var sources = new HashMap<String, String>();
-        for (ClusterSummary each : clusters) {
+        for (StoredCluster each : clusters) {
             if (each.origin != null) sources.put(each.cluster, each.origin.source());
         }
         return clusters.stream()
                 .filter(each -> clusters.stream().noneMatch(by -> by.supersedes(each, sources)))
-                .sorted(Comparator.comparing(ClusterSummary::lastUpload).reversed())
+                .sorted(Comparator.comparing(StoredCluster::lastUpload).reversed())
                 .toList();
     }
 
-    private boolean supersedes(ClusterSummary other, Map<String, String> sources) {
+    private boolean supersedes(StoredCluster other, Map<String, String> sources) {
         if (origin == null || cluster.equals(other.cluster)) return false;
         // Some stores round times to seconds. A tie is decided only in favor of a direct successor.
         int order = origin.restored().compareTo(other.lastUpload);

@@ -3,7 +3,7 @@ package io.lynse.objectstore.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.lynse.objectstore.layout.ClusterSummary.ClusterOrigin;
+import io.lynse.objectstore.layout.StoredCluster.ClusterOrigin;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,9 +12,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.time.Instant;
 import java.util.List;
 
-class ClusterSummaryTest {
+class StoredClusterTest {
     // The last upload of the original cluster "a" was at time 10.
-    private static final ClusterSummary A = original("a", 10);
+    private static final StoredCluster A = original("a", 10);
 
     static final List<Arguments> TABLE =
             List.of(
@@ -34,22 +34,22 @@ class ClusterSummaryTest {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("TABLE")
-    void findsTheCurrentClusters(String when, String expected, List<ClusterSummary> clusters) {
-        assertThat(ClusterSummary.current(clusters))
-                .extracting(ClusterSummary::cluster)
+    void findsTheCurrentClusters(String when, String expected, List<StoredCluster> clusters) {
+        assertThat(StoredCluster.current(clusters))
+                .extracting(StoredCluster::cluster)
                 .containsExactly(expected.split(""));
     }
 
-    private static Arguments row(String when, String expected, ClusterSummary... clusters) {
+    private static Arguments row(String when, String expected, StoredCluster... clusters) {
         return arguments(when, expected, List.of(clusters));
     }
 
-    private static ClusterSummary original(String id, long lastUpload) {
-        return new ClusterSummary(id, Instant.ofEpochSecond(lastUpload), null);
+    private static StoredCluster original(String id, long lastUpload) {
+        return new StoredCluster(id, Instant.ofEpochSecond(lastUpload), null);
     }
 
-    private static ClusterSummary restored(String id, String source, long at, long lastUpload) {
-        return new ClusterSummary(
+    private static StoredCluster restored(String id, String source, long at, long lastUpload) {
+        return new StoredCluster(
                 id,
                 Instant.ofEpochSecond(lastUpload),
                 new ClusterOrigin(source, Instant.ofEpochSecond(at)));
