@@ -63,6 +63,11 @@ public final class GuardedObjectStore implements ObjectStore {
     }
 
     @Override
+    public InputStream get(String key, long offset, long bytes) {
+        return store.get(key, offset, bytes);
+    }
+
+    @Override
     public List<ObjectInfo> list(String prefix) {
         return store.list(prefix);
     }
