@@ -55,6 +55,14 @@ class StandaloneRestoreIT {
         }
 
         Files.write(object, intact);
+        Path plan = directory.resolve("store").resolve(reader.clusterIds().stream().flatMap(id -> reader.restorePlan(id).stream()).findFirst().orElseThrow().key());
+        byte[] planBytes = Files.readAllBytes(plan);
+        Files.write(plan, new byte[planBytes.length]);
+        assertThatThrownBy(() -> start("new", Map.of()).close())
+                .as("an unfinished restore does not start empty if the store cannot be read")
+                .hasStackTraceContaining("restore-plan");
+        Files.write(plan, planBytes);
+
         // The stored plan resumes the restore, even without the flag.
         try (Server node = start("new", Map.of())) {
             var data = new SampleData(node.api());

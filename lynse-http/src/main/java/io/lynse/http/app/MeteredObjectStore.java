@@ -27,6 +27,11 @@ record MeteredObjectStore(ObjectStore store, MeterRegistry registry) implements 
     }
 
     @Override
+    public InputStream get(String key, long offset, long bytes) {
+        return call("get", () -> store.get(key, offset, bytes));
+    }
+
+    @Override
     public List<ObjectInfo> list(String prefix) {
         return call("list", () -> store.list(prefix));
     }

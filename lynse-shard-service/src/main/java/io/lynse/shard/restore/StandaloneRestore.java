@@ -21,6 +21,7 @@ import io.lynse.shard.membership.PersistentState;
 import io.lynse.shard.membership.RuntimeState;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.apply.CommitRule;
+import io.lynse.storage.directory.AtomicFile;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.log.EpochEnd;
 import io.lynse.storage.snapshot.SnapshotContents;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -94,7 +97,7 @@ public final class StandaloneRestore implements AutoCloseable {
                             : interrupted(store, mayJoinCluster);
             state.ifPresent(found -> begin(store, found));
         } catch (ObjectStoreException failed) {
-            if (settings.isRequested() || !mayJoinCluster)
+            if (settings.isRequested() || !mayJoinCluster || Files.exists(marker()))
                 throw new StorageOpenException(String.valueOf(failed.getMessage()), failed);
             log.atWarn()
                     .addKeyValue("reason", failed.getMessage())
@@ -164,11 +167,17 @@ public final class StandaloneRestore implements AutoCloseable {
         throw new StorageOpenException(new RestoreSources(store).usedPrefixMessage(blocking));
     }
 
+    /** The marker of an unfinished restore keeps the node from starting empty during a store outage. */
+    private Path marker() {
+        return storage.directory().resolve("restoring");
+    }
+
     private void begin(ObjectStore store, StoredBackup state) {
         source = state;
         StoredManifest manifest = state.manifest(BucketLayout.STANDALONE_GROUP).orElse(null);
         if (manifest == null || manifest.lsn().equals(Lsn.NONE))
             return; // The backup of an empty node.
+        AtomicFile.write(marker(), new byte[0]);
         running = true;
         membership.rejectRequestsDuring(this::progress);
         log.atInfo()
@@ -186,6 +195,7 @@ public final class StandaloneRestore implements AutoCloseable {
             do {
                 try {
                     attempt(installer, manifest);
+                    if (!storage.lastLsn().equals(Lsn.NONE)) AtomicFile.delete(marker());
                     return;
                 } catch (RuntimeException failed) {
                     String reason = String.valueOf(failed.getMessage());
