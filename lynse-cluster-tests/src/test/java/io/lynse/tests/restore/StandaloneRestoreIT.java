@@ -55,7 +55,15 @@ class StandaloneRestoreIT {
         }
 
         Files.write(object, intact);
-        Path plan = directory.resolve("store").resolve(reader.clusterIds().stream().flatMap(id -> reader.restorePlan(id).stream()).findFirst().orElseThrow().key());
+        Path plan =
+                directory
+                        .resolve("store")
+                        .resolve(
+                                reader.clusterIds().stream()
+                                        .flatMap(id -> reader.restorePlan(id).stream())
+                                        .findFirst()
+                                        .orElseThrow()
+                                        .key());
         byte[] planBytes = Files.readAllBytes(plan);
         Files.write(plan, new byte[planBytes.length]);
         assertThatThrownBy(() -> start("new", Map.of()).close())

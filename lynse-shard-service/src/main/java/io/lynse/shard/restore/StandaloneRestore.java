@@ -167,7 +167,9 @@ public final class StandaloneRestore implements AutoCloseable {
         throw new StorageOpenException(new RestoreSources(store).usedPrefixMessage(blocking));
     }
 
-    /** The marker of an unfinished restore keeps the node from starting empty during a store outage. */
+    /**
+     * The marker of an unfinished restore keeps the node from starting empty during a store outage.
+     */
     private Path marker() {
         return storage.directory().resolve("restoring");
     }

@@ -173,7 +173,8 @@ final class ManifestPublisher {
         throw new LynseException(
                 new LynseError.Conflict(
                         ("the restore point is incomplete, because the store has lost log segments"
-                             + " (%d, including %s). Put the objects back, or wait until they expire")
+                             + " (%d, including %s). Put the objects back, or wait until they"
+                             + " expire")
                                 .formatted(
                                         missing.size(), store.locate(missing.iterator().next()))));
     }
