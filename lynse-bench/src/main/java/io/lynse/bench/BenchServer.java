@@ -40,12 +40,22 @@ final class BenchServer implements AutoCloseable {
         this.output = output;
     }
 
-    /** Starts the process, which keeps its data in {@code data} under the directory. */
-    static BenchServer start(Path launcher, Path directory, String compression) throws IOException {
+    /**
+     * Starts the process, which keeps its data in {@code data} under the directory.
+     *
+     * @param storage additional keys of the configuration file's {@code storage} section
+     */
+    static BenchServer start(
+            Path launcher, Path directory, String compression, Map<String, String> storage)
+            throws IOException {
         int port;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
+        var extraLines = new StringBuilder();
+        storage.forEach(
+                (key, value) ->
+                        extraLines.append("  %s: '%s'\n".formatted(key, value.replace("'", "''"))));
         Files.writeString(
                 directory.resolve("node.yaml"),
                 """
@@ -55,7 +65,8 @@ final class BenchServer implements AutoCloseable {
                   compression: %s
                   cache_max_bytes: 0
                 """
-                        .formatted(port, compression));
+                                .formatted(port, compression)
+                        + extraLines);
         Path output = directory.resolve("node.log");
         var builder =
                 new ProcessBuilder(

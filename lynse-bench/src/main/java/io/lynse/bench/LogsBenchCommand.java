@@ -63,6 +63,13 @@ final class LogsBenchCommand implements Callable<Integer> {
     private String compression = "lz4";
 
     @Option(
+            names = "--storage",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "a key of the node's storage settings, such as s3_bucket=NAME; repeatable")
+    private Map<String, String> storage = new LinkedHashMap<>();
+
+    @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "21",
@@ -134,7 +141,7 @@ final class LogsBenchCommand implements Callable<Integer> {
         var input = EventBatchFile.write(directory.resolve("events.ndjson"), generated);
         report("input_mb", input.bytes() / MB, 1, "MB of input");
         printProgress("starting a node");
-        try (var server = BenchServer.start(launcher, directory, compression)) {
+        try (var server = BenchServer.start(launcher, directory, compression, storage)) {
             server.awaitReady();
             try {
                 printProgress("ingesting");
