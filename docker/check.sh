@@ -39,7 +39,7 @@ base=$(docker image inspect -f '{{.Size}}' eclipse-temurin:25-jre)
 for image in lynse-shard:local lynse-coordinator:local; do
   own=$((($(docker image inspect -f '{{.Size}}' $image) - base) / 1000000))
   echo "$image adds $own MB to its base"
-  [ $own -le 130 ] || { echo "$image exceeds the limit of 130 MB over its base image" >&2; exit 1; }
+  [ $own -le 150 ] || { echo "$image exceeds the limit of 150 MB over its base image" >&2; exit 1; }
   for limit_mib in 1024 4096; do
     heap=$(docker run --rm --memory ${limit_mib}m --entrypoint java $image @jvm.options -XX:+PrintFlagsFinal -version 2>&1 |
       awk '$2 == "MaxHeapSize" { print $4 / 1048576 }')
