@@ -41,7 +41,7 @@ class BackupE2E {
 
     @Test
     void aBackupTakenUnderLoadRestoresCompletely() throws Exception {
-        assumeTrue(MinioServer.isInstalled());
+        assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
         Path directory = Repository.freshDirectory("backup-under-load");
         try (var minio = new MinioServer(directory).start()) {
             var acknowledged = new AtomicLong();
@@ -158,7 +158,7 @@ class BackupE2E {
     /** Each kill follows the first visible effect of its phase, which it normally interrupts. */
     @Test
     void aKillLeavesEveryEarlierBackupValid() throws IOException {
-        assumeTrue(MinioServer.isInstalled());
+        assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
         Path directory = Repository.freshDirectory("backup-kills");
         try (var minio = new MinioServer(directory).start();
                 Node node =

@@ -40,7 +40,7 @@ class RemoteBlocksE2E {
 
     @Test
     void scansOfTenTimesTheCacheSizeAreCorrectAndStayWithinIt() throws Exception {
-        assumeTrue(MinioServer.isInstalled());
+        assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
         Path directory = Repository.freshDirectory("remote-blocks");
         try (MinioServer minio = new MinioServer(directory).start();
                 Node node =
@@ -73,7 +73,7 @@ class RemoteBlocksE2E {
 
     @Test
     void equalNodesMoveTheirBlocksAndReadThemAfterANodeIsLost() throws IOException {
-        assumeTrue(MinioServer.isInstalled());
+        assumeTrue(MinioServer.isInstalled(), "MinIO is not installed");
         try (MinioServer minio =
                         new MinioServer(Repository.freshDirectory("remote-blocks-store")).start();
                 var cluster =
