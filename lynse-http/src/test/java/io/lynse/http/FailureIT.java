@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.model.RowId;
 
@@ -90,7 +94,11 @@ class FailureIT {
                         proxy(WriteOperations.class, handler),
                         proxy(SearchOperations.class, handler),
                         proxy(ReadOperations.class, handler),
-                        proxy(MaintenanceOperations.class, handler));
+                        proxy(MaintenanceOperations.class, handler),
+                        proxy(VectorFieldOperations.class, handler),
+                        proxy(TextOperations.class, handler),
+                        proxy(BlobOperations.class, handler),
+                        proxy(FilterOperations.class, handler));
         server =
                 new TestServer(
                         scripted,

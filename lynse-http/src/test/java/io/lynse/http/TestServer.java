@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
+import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.LogBackend;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -54,7 +58,16 @@ public final class TestServer implements AutoCloseable {
      */
     public TestServer(InMemoryDatabases databases, Map<String, Object> settings) {
         this(
-                new Backend(databases, databases, databases, databases, databases),
+                new Backend(
+                        databases,
+                        databases,
+                        databases,
+                        databases,
+                        databases,
+                        Backend.unsupported(VectorFieldOperations.class),
+                        Backend.unsupported(TextOperations.class),
+                        Backend.unsupported(BlobOperations.class),
+                        Backend.unsupported(FilterOperations.class)),
                 databases.cluster(),
                 settings);
     }
@@ -62,7 +75,16 @@ public final class TestServer implements AutoCloseable {
     /** Starts a server that also has log streams. */
     public TestServer(InMemoryDatabases databases, LogBackend logs, Map<String, Object> settings) {
         this(
-                new Backend(databases, databases, databases, databases, databases),
+                new Backend(
+                        databases,
+                        databases,
+                        databases,
+                        databases,
+                        databases,
+                        Backend.unsupported(VectorFieldOperations.class),
+                        Backend.unsupported(TextOperations.class),
+                        Backend.unsupported(BlobOperations.class),
+                        Backend.unsupported(FilterOperations.class)),
                 logs,
                 databases.cluster(),
                 settings);

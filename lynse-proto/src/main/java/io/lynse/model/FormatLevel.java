@@ -11,5 +11,8 @@ public final class FormatLevel {
     /** Vector collections and log streams. */
     public static final int STREAMS = 1;
 
+    /** Also text, sparse and named vectors, blobs, paged reads and deletes by filter. */
+    public static final int ATTACHMENTS = 2;
+
     private FormatLevel() {}
 }

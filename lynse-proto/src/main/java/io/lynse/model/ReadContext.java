@@ -2,7 +2,10 @@ package io.lynse.model;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -37,7 +40,35 @@ public final class ReadContext {
     private final From from;
     private final AtomicReference<@Nullable String> unconfirmed = new AtomicReference<>();
 
+    private final boolean allowsPartial;
+    private final AtomicReference<@Nullable Coverage> coverage = new AtomicReference<>();
+
+    /**
+     * The shard groups that a search covered.
+     *
+     * @param groups the number of groups that store the collection
+     * @param missing the reason for each group that did not respond, by group name
+     */
+    public record Coverage(int groups, SortedMap<String, String> missing) {
+        /** The coverage of a standalone node. */
+        public static final Coverage STANDALONE = new Coverage(1, Collections.emptySortedMap());
+
+        Coverage merge(Coverage other) {
+            var all = new TreeMap<>(other.missing);
+            all.putAll(missing);
+            return new Coverage(Math.max(groups, other.groups), all);
+        }
+    }
+
     public ReadContext(Consistency consistency, From from) {
+        this(consistency, from, false);
+    }
+
+    /**
+     * @param allowsPartial whether a search may omit the groups that are unavailable
+     */
+    public ReadContext(Consistency consistency, From from, boolean allowsPartial) {
+        this.allowsPartial = allowsPartial;
         this.consistency = consistency;
         this.from = from;
     }
@@ -49,6 +80,23 @@ public final class ReadContext {
 
     public Consistency consistency() {
         return consistency;
+    }
+
+    public boolean allowsPartial() {
+        return allowsPartial;
+    }
+
+    /**
+     * Records the groups that one step of a search covered. A group that any step missed stays
+     * missing.
+     */
+    public void recordCoverage(Coverage step) {
+        coverage.updateAndGet(known -> known == null ? step : known.merge(step));
+    }
+
+    public Coverage coverage() {
+        Coverage known = coverage.get();
+        return known == null ? Coverage.STANDALONE : known;
     }
 
     public From from() {

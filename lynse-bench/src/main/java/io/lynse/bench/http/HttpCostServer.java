@@ -3,12 +3,16 @@ package io.lynse.bench.http;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.SearchOperations;
 import io.lynse.http.backend.SearchOperations.BatchSearchResult;
 import io.lynse.http.backend.SearchOperations.SearchResult;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
@@ -71,7 +75,11 @@ public final class HttpCostServer {
                     proxy(WriteOperations.class, handler),
                     proxy(SearchOperations.class, handler),
                     proxy(ReadOperations.class, handler),
-                    proxy(MaintenanceOperations.class, handler));
+                    proxy(MaintenanceOperations.class, handler),
+                    proxy(VectorFieldOperations.class, handler),
+                    proxy(TextOperations.class, handler),
+                    proxy(BlobOperations.class, handler),
+                    proxy(FilterOperations.class, handler));
         }
 
         private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -7,6 +7,10 @@ import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 
 /** Assembles the {@link Backend} of a coordinator. */
 public final class ClusterBackend {
@@ -25,6 +29,10 @@ public final class ClusterBackend {
                 new ClusterWrites(catalog, writes, reads),
                 new ClusterSearch(catalog, searches),
                 new ClusterReads(catalog, reads),
-                new ClusterMaintenance(authority, catalog, collections, reads));
+                new ClusterMaintenance(authority, catalog, collections, reads),
+                Backend.unsupported(VectorFieldOperations.class),
+                Backend.unsupported(TextOperations.class),
+                Backend.unsupported(BlobOperations.class),
+                Backend.unsupported(FilterOperations.class));
     }
 }

@@ -35,10 +35,14 @@ import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.http.net.TcpProbe;
 import io.lynse.http.tls.Tls;
@@ -689,7 +693,11 @@ class CoordinatorsIT {
                     proxy(WriteOperations.class, handler),
                     proxy(SearchOperations.class, handler),
                     proxy(ReadOperations.class, handler),
-                    proxy(MaintenanceOperations.class, handler));
+                    proxy(MaintenanceOperations.class, handler),
+                    proxy(VectorFieldOperations.class, handler),
+                    proxy(TextOperations.class, handler),
+                    proxy(BlobOperations.class, handler),
+                    proxy(FilterOperations.class, handler));
         }
 
         private static <T> T proxy(Class<T> type, InvocationHandler handler) {

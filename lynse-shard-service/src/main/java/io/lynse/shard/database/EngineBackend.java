@@ -2,6 +2,10 @@ package io.lynse.shard.database;
 
 import io.lynse.engine.Engine;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
@@ -36,6 +40,10 @@ public final class EngineBackend {
                 new RowWrites(engine, membership, catalog, entries, clock, limits),
                 new EngineSearch(engine, membership, catalog),
                 new EngineReads(engine, membership, catalog),
-                new EngineMaintenance(engine, membership, catalog, entries, onCheckpoint));
+                new EngineMaintenance(engine, membership, catalog, entries, onCheckpoint),
+                Backend.unsupported(VectorFieldOperations.class),
+                Backend.unsupported(TextOperations.class),
+                Backend.unsupported(BlobOperations.class),
+                Backend.unsupported(FilterOperations.class));
     }
 }
