@@ -14,26 +14,49 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowCursor;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One collection of {@link InMemoryDatabases}. Stores rows by id, in order of first insertion. */
 final class InMemoryCollection {
 
-    private record Row(RowId id, float[] vector, Fields fields, boolean deleted) {}
+    private record Row(
+            RowId id, float[] vector, Fields fields, boolean deleted, OrderStamp stamp) {}
+
+    private record Scored(Row row, float score) {}
 
     private CollectionInfo info;
     private final LinkedHashMap<RowId, Row> rows = new LinkedHashMap<>();
+    private final Map<RowId, RowAttachments> attachments = new HashMap<>();
+    private final Map<String, VectorField> vectorFields = new TreeMap<>();
+    private final NavigableMap<String, byte[]> blobs =
+            new TreeMap<>(Comparator.comparing((String key) -> RowId.of(key), RowId.ORDER));
     private long rowsEver;
     private long largestIntId = -1;
     private boolean holdsTextIds;
@@ -123,7 +146,14 @@ final class InMemoryCollection {
         Row before = rows.get(id);
         Fields storedFields =
                 fields != null ? fields : before != null ? before.fields() : Fields.EMPTY;
-        rows.put(id, new Row(id, vector, storedFields, false));
+        rows.put(
+                id,
+                new Row(
+                        id,
+                        vector,
+                        storedFields,
+                        false,
+                        before != null ? before.stamp() : new OrderStamp(rowsEver + 1, 0)));
         if (before != null) return;
         rowsEver++;
         switch (id) {
@@ -139,12 +169,18 @@ final class InMemoryCollection {
                                 rows.computeIfPresent(
                                         id,
                                         (_, row) ->
-                                                new Row(id, row.vector(), row.fields(), deleted)));
+                                                new Row(
+                                                        id,
+                                                        row.vector(),
+                                                        row.fields(),
+                                                        deleted,
+                                                        row.stamp())));
     }
 
     long compact() {
         int before = rows.size();
         rows.values().removeIf(Row::deleted);
+        attachments.keySet().retainAll(rows.keySet());
         return before - rows.size();
     }
 
@@ -168,6 +204,108 @@ final class InMemoryCollection {
                     case RowSelection.Where(Condition name) ->
                             all.stream().filter(row -> has(row, name)).toList();
                 };
+        return toRows(chosen, withVectors, withFields);
+    }
+
+    RowPage readPage(PageRequest request) {
+        RowCursor after = request.after();
+        List<Row> following =
+                inScope(request.scope())
+                        .filter(
+                                row ->
+                                        after == null
+                                                || new RowCursor(row.stamp(), row.id())
+                                                                .compareTo(after)
+                                                        > 0)
+                        .toList();
+        List<Row> page = following.subList(0, Math.min(request.limit(), following.size()));
+        return new RowPage(
+                toRows(page, request.withVectors(), request.withFields()),
+                request.withAttachments()
+                        ? page.stream().map(row -> attachmentsOf(row.id())).toList()
+                        : List.of(),
+                page.size() < following.size());
+    }
+
+    long count(RowScope scope) {
+        return inScope(scope).count();
+    }
+
+    long deleteMatching(Ids ids, Condition where) {
+        List<RowId> matching =
+                live(where).map(Row::id).filter(new HashSet<>(ids.toList())::contains).toList();
+        setDeleted(Ids.of(matching), true);
+        return matching.size();
+    }
+
+    NavigableMap<String, byte[]> blobs() {
+        return blobs;
+    }
+
+    List<VectorField> vectorFields() {
+        return List.copyOf(vectorFields.values());
+    }
+
+    void createVectorField(VectorField field) {
+        VectorField existing = vectorFields.putIfAbsent(field.name(), field);
+        if (existing != null && !existing.equals(field)) {
+            throw InMemoryDatabases.invalid(
+                    "field_name",
+                    "vector field '" + field.name() + "' already exists with other settings");
+        }
+    }
+
+    void indexVectorField(String name, IndexMode mode, IndexParameters parameters) {
+        vectorFields.put(name, vectorField(name).withIndex(mode, parameters));
+    }
+
+    private VectorField vectorField(String name) {
+        VectorField field = vectorFields.get(name);
+        if (field == null) {
+            throw InMemoryDatabases.invalid(
+                    "vector_field", "Invalid argument: vector field '" + name + "' does not exist");
+        }
+        return field;
+    }
+
+    private static void requireDimension(VectorField field, int dimension) {
+        if (dimension != field.dimension()) {
+            throw InMemoryDatabases.invalid(
+                    "vector",
+                    "Dimension mismatch: expected " + field.dimension() + ", got " + dimension);
+        }
+    }
+
+    void attach(AttachmentBatch batch) {
+        var changed = new HashMap<RowId, RowAttachments>();
+        for (int row = 0; row < batch.ids().size(); row++) {
+            RowId id = batch.ids().get(row);
+            if (!has(id)) InMemoryDatabases.missing(id);
+            RowAttachments before = attachmentsOf(id);
+            switch (batch) {
+                case AttachmentBatch.Sparse sparse ->
+                        changed.put(
+                                id, new RowAttachments(sparse.vectors().get(row), before.named()));
+                case AttachmentBatch.Named(var _, String field, Vectors vectors) -> {
+                    requireDimension(vectorField(field), vectors.dimension());
+                    var named = new TreeMap<>(before.named());
+                    if (named.put(field, vectors.row(row)) != null) {
+                        throw InMemoryDatabases.invalid(
+                                "ids",
+                                "id " + id + " already has a vector in field '" + field + "'");
+                    }
+                    changed.put(id, new RowAttachments(before.sparse(), named));
+                }
+            }
+        }
+        attachments.putAll(changed);
+    }
+
+    private RowAttachments attachmentsOf(RowId id) {
+        return attachments.getOrDefault(id, RowAttachments.NONE);
+    }
+
+    private Rows toRows(List<Row> chosen, boolean withVectors, boolean withFields) {
         Vectors vectors =
                 withVectors && !chosen.isEmpty()
                         ? Vectors.of(chosen.stream().map(Row::vector).toArray(float[][]::new))
@@ -176,10 +314,7 @@ final class InMemoryCollection {
                                 info.dimension(),
                                 ElementType.FLOAT32,
                                 java.nio.ByteBuffer.allocate(0));
-        OrderStamp[] stamps =
-                IntStream.range(0, chosen.size())
-                        .mapToObj(place -> new OrderStamp(1, place))
-                        .toArray(OrderStamp[]::new);
+        OrderStamp[] stamps = chosen.stream().map(Row::stamp).toArray(OrderStamp[]::new);
         return new Rows(
                 Ids.of(chosen.stream().map(Row::id).toList()),
                 vectors,
@@ -196,36 +331,100 @@ final class InMemoryCollection {
                     "vector",
                     "Dimension mismatch: expected " + info.dimension() + ", got " + vector.length);
         }
-        Metric metric = info.metric();
-        record Scored(Row row, float score) {}
+        Metric metric = options.metric() == null ? info.metric() : options.metric();
+        return best(
+                live(options.where())
+                        .map(row -> new Scored(row, score(metric, vector, row.vector()))),
+                metric,
+                options);
+    }
+
+    Hits searchVectorField(String name, Query query) {
+        VectorField field = vectorField(name);
+        requireDimension(field, query.vector().length);
+        var scored = new ArrayList<Scored>();
+        for (Row row : live(query.options().where()).toList()) {
+            float[] vector = attachmentsOf(row.id()).named().get(name);
+            if (vector != null)
+                scored.add(new Scored(row, score(field.metric(), query.vector(), vector)));
+        }
+        return best(scored.stream(), field.metric(), query.options());
+    }
+
+    Hits searchSparse(SparseVector query, Query.Options options) {
+        return best(
+                live(options.where())
+                        .map(row -> new Scored(row, dot(query, attachmentsOf(row.id()).sparse())))
+                        .filter(hit -> hit.score() != 0),
+                Metric.IP,
+                options);
+    }
+
+    private static float dot(SparseVector a, SparseVector b) {
+        float sum = 0;
+        for (int i = 0; i < a.size(); i++) {
+            for (int j = 0; j < b.size(); j++) {
+                if (a.index(i) == b.index(j)) sum += a.value(i) * b.value(j);
+            }
+        }
+        return sum;
+    }
+
+    /** Runs a simplified text search: the score is the number of words that equal the query. */
+    Hits searchText(TextQuery query) {
+        return best(
+                live(query.where())
+                        .map(row -> new Scored(row, occurrences(row, query)))
+                        .filter(hit -> hit.score() > 0),
+                Metric.IP,
+                new Query.Options(query.k(), query.withFields(), 0));
+    }
+
+    private static float occurrences(Row row, TextQuery query) {
+        return (float)
+                row.fields().toMap().entrySet().stream()
+                        .filter(
+                                field ->
+                                        query.fields().isEmpty()
+                                                || query.fields().contains(field.getKey()))
+                        .flatMap(
+                                field -> Stream.of(String.valueOf(field.getValue()).split(" ", -1)))
+                        .filter(query.text()::equals)
+                        .count();
+    }
+
+    private Stream<Row> live(@Nullable Condition where) {
+        return inScope(new RowScope(where, RowScope.Tombstones.EXCLUDE));
+    }
+
+    private Stream<Row> inScope(RowScope scope) {
+        Condition where = scope.where();
+        return rows.values().stream()
+                .filter(row -> where == null || has(row, where))
+                .filter(
+                        row ->
+                                switch (scope.tombstones()) {
+                                    case INCLUDE -> true;
+                                    case EXCLUDE -> !row.deleted();
+                                    case ONLY -> row.deleted();
+                                });
+    }
+
+    private static Hits best(Stream<Scored> scored, Metric metric, Query.Options options) {
+        Comparator<Scored> byScore = (a, b) -> metric.compareScores(a.score(), b.score());
         List<Scored> best =
-                new ArrayList<>(
-                        rows.values().stream()
-                                .filter(
-                                        row ->
-                                                !row.deleted()
-                                                        && (options.where() == null
-                                                                || has(row, options.where())))
-                                .map(row -> new Scored(row, score(metric, vector, row.vector())))
-                                .filter(
-                                        hit ->
-                                                options.threshold().isEmpty()
-                                                        || metric.compareScores(
-                                                                        hit.score(),
-                                                                        (float)
-                                                                                options.threshold()
-                                                                                        .getAsDouble())
-                                                                <= 0)
-                                .sorted(
-                                        (a, b) -> {
-                                            int order = metric.compareScores(a.score(), b.score());
-                                            return order != 0
-                                                    ? order
-                                                    : RowId.ORDER.compare(
-                                                            a.row().id(), b.row().id());
-                                        })
-                                .limit(options.k())
-                                .toList());
+                scored.filter(
+                                hit ->
+                                        options.threshold().isEmpty()
+                                                || metric.compareScores(
+                                                                hit.score(),
+                                                                (float)
+                                                                        options.threshold()
+                                                                                .getAsDouble())
+                                                        <= 0)
+                        .sorted(byScore.thenComparing(hit -> hit.row().id(), RowId.ORDER))
+                        .limit(options.k())
+                        .toList();
         float[] scores = new float[best.size()];
         for (int i = 0; i < scores.length; i++) scores[i] = best.get(i).score();
         List<Row> hits = best.stream().map(Scored::row).toList();

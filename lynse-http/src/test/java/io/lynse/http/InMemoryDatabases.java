@@ -2,10 +2,15 @@ package io.lynse.http;
 
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.http.backend.Backend;
+import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
@@ -13,6 +18,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
@@ -25,15 +31,25 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.blob.BlobRange;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -46,7 +62,11 @@ public final class InMemoryDatabases
                 WriteOperations,
                 SearchOperations,
                 ReadOperations,
-                MaintenanceOperations {
+                MaintenanceOperations,
+                VectorFieldOperations,
+                TextOperations,
+                BlobOperations,
+                FilterOperations {
 
     private final Map<String, TreeMap<String, InMemoryCollection>> databases = new TreeMap<>();
 
@@ -58,6 +78,7 @@ public final class InMemoryDatabases
     private long collectionIds;
     private @Nullable String unconfirmedReason;
     private @Nullable ReadContext lastRead;
+    private ReadContext.@Nullable Coverage coverage;
 
     /**
      * Creates an empty instance.
@@ -84,7 +105,17 @@ public final class InMemoryDatabases
 
     private synchronized void lastRead(ReadContext reading) {
         lastRead = reading;
+        if (coverage != null && reading.allowsPartial()) reading.recordCoverage(coverage);
         if (unconfirmedReason != null) reading.unconfirmed(unconfirmedReason);
+    }
+
+    /** Makes all later reads that allow a partial result report the given coverage. */
+    synchronized void coverage(ReadContext.@Nullable Coverage reported) {
+        coverage = reported;
+    }
+
+    public Backend backend() {
+        return new Backend(this, this, this, this, this, this, this, this, this);
     }
 
     boolean cluster() {
@@ -311,6 +342,164 @@ public final class InMemoryDatabases
                 ? new StoragePath(
                         null, List.of(new GroupPath("sg0", "http://a:1", "/data/" + name)))
                 : new StoragePath("/data/" + name, List.of());
+    }
+
+    @Override
+    public synchronized List<VectorField> listVectorFields(CollectionName name) {
+        return find(name).vectorFields();
+    }
+
+    @Override
+    public synchronized void createVectorField(
+            CollectionName name, VectorField field, Deadline deadline) {
+        find(name).createVectorField(field);
+    }
+
+    @Override
+    public synchronized void setVectorFieldIndex(
+            CollectionName name,
+            String field,
+            IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
+        find(name).indexVectorField(field, mode, parameters);
+    }
+
+    @Override
+    public synchronized void attach(
+            CollectionName name,
+            AttachmentBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
+        deduplicate(
+                name,
+                key,
+                batch.hashCode(),
+                () -> {
+                    find(name).attach(batch);
+                    return batch.ids();
+                });
+    }
+
+    @Override
+    public synchronized SearchResult searchVectorField(
+            CollectionName name,
+            String field,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        InMemoryCollection collection = find(name);
+        return new SearchResult(
+                collection.searchVectorField(field, query), collection.stats().holdsTextIds());
+    }
+
+    @Override
+    public synchronized Hits searchSparse(
+            CollectionName name,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        return find(name).searchSparse(query, options);
+    }
+
+    @Override
+    public synchronized Hits searchText(
+            CollectionName name,
+            TextQuery query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        return find(name).searchText(query);
+    }
+
+    @Override
+    public synchronized void writeBlob(
+            CollectionName name,
+            String key,
+            ByteBuffer content,
+            RequestMemory memory,
+            Deadline deadline) {
+        var bytes = new byte[content.remaining()];
+        content.get(content.position(), bytes);
+        find(name).blobs().put(key, bytes);
+    }
+
+    @Override
+    public synchronized Optional<ByteBuffer> readBlob(
+            CollectionName name,
+            String key,
+            BlobRange range,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        byte[] bytes = find(name).blobs().get(key);
+        if (bytes == null || bytes.length == 0) return Optional.empty();
+        if (range.offset() > bytes.length) {
+            throw invalid(
+                    "offset",
+                    "Invalid argument: blob range offset "
+                            + range.offset()
+                            + " exceeds blob length "
+                            + bytes.length);
+        }
+        int offset = (int) range.offset();
+        return Optional.of(
+                ByteBuffer.wrap(bytes)
+                        .slice(offset, (int) Math.min(range.length(), bytes.length - offset)));
+    }
+
+    @Override
+    public synchronized boolean deleteBlob(CollectionName name, String key, Deadline deadline) {
+        return find(name).blobs().remove(key) != null;
+    }
+
+    @Override
+    public synchronized List<String> listBlobKeys(
+            CollectionName name,
+            @Nullable String after,
+            int limit,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        var blobs = find(name).blobs();
+        return (after == null ? blobs : blobs.tailMap(after, false))
+                .keySet().stream().limit(limit).toList();
+    }
+
+    @Override
+    public synchronized RowPage readPage(
+            CollectionName name,
+            PageRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        return find(name).readPage(request);
+    }
+
+    @Override
+    public synchronized long count(
+            CollectionName name,
+            RowScope scope,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        lastRead(reading);
+        return find(name).count(scope);
+    }
+
+    @Override
+    public synchronized long deleteMatching(
+            CollectionName name, Ids ids, Condition where, Deadline deadline) {
+        return find(name).deleteMatching(ids, where);
     }
 
     private TreeMap<String, InMemoryCollection> collectionsOf(String database) {

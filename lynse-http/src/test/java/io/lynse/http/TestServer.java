@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
-import io.lynse.http.backend.BlobOperations;
-import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.LogBackend;
-import io.lynse.http.backend.TextOperations;
-import io.lynse.http.backend.VectorFieldOperations;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -57,37 +53,12 @@ public final class TestServer implements AutoCloseable {
      * @param settings Spring properties that are added to the defaults
      */
     public TestServer(InMemoryDatabases databases, Map<String, Object> settings) {
-        this(
-                new Backend(
-                        databases,
-                        databases,
-                        databases,
-                        databases,
-                        databases,
-                        Backend.unsupported(VectorFieldOperations.class),
-                        Backend.unsupported(TextOperations.class),
-                        Backend.unsupported(BlobOperations.class),
-                        Backend.unsupported(FilterOperations.class)),
-                databases.cluster(),
-                settings);
+        this(databases.backend(), databases.cluster(), settings);
     }
 
     /** Starts a server that also has log streams. */
     public TestServer(InMemoryDatabases databases, LogBackend logs, Map<String, Object> settings) {
-        this(
-                new Backend(
-                        databases,
-                        databases,
-                        databases,
-                        databases,
-                        databases,
-                        Backend.unsupported(VectorFieldOperations.class),
-                        Backend.unsupported(TextOperations.class),
-                        Backend.unsupported(BlobOperations.class),
-                        Backend.unsupported(FilterOperations.class)),
-                logs,
-                databases.cluster(),
-                settings);
+        this(databases.backend(), logs, databases.cluster(), settings);
     }
 
     /**

@@ -12,12 +12,12 @@ import java.util.function.Supplier;
  * request has been parsed by then. The translation is done here so that it also covers the errors
  * that shards send to a coordinator.
  */
-final class ResponseLimit {
+public final class ResponseLimit {
 
     private ResponseLimit() {}
 
     /** Runs a search or a read. */
-    static <T> T check(Supplier<T> read) {
+    public static <T> T check(Supplier<T> read) {
         try {
             return read.get();
         } catch (LynseException failure) {
@@ -26,7 +26,7 @@ final class ResponseLimit {
     }
 
     /** Counts heap that is needed to encode a response. */
-    static void countHeap(RequestMemory memory, long bytes) {
+    public static void countHeap(RequestMemory memory, long bytes) {
         try {
             memory.countHeap(bytes);
         } catch (LynseException failure) {

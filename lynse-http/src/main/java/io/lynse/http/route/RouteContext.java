@@ -25,12 +25,12 @@ public record RouteContext(
 
     private static final Logger log = LoggerFactory.getLogger(RouteContext.class);
 
-    Deadline deadline() {
+    public Deadline deadline() {
         return Deadline.after(requestTimeout);
     }
 
     /** Writes an audit log entry for a change, if auditing is enabled. */
-    void audit(String action, String database, @Nullable String collection) {
+    public void audit(String action, String database, @Nullable String collection) {
         if (!auditing) return;
         log.atInfo()
                 .addKeyValue("action", action)
@@ -39,12 +39,12 @@ public record RouteContext(
                 .log("audit");
     }
 
-    void audit(String action, CollectionName name) {
+    public void audit(String action, CollectionName name) {
         audit(action, name.database(), name.collection());
     }
 
     /** Runs a search, and logs it if it is slow. */
-    <T> T timed(String route, CollectionName name, int k, Supplier<T> search) {
+    public <T> T timed(String route, CollectionName name, int k, Supplier<T> search) {
         if (slowQuery.isZero()) return search.get();
         long start = System.nanoTime();
         T result = search.get();
@@ -61,7 +61,7 @@ public record RouteContext(
         return result;
     }
 
-    static LynseException invalid(String field, String reason) {
+    public static LynseException invalid(String field, String reason) {
         return new LynseException(new LynseError.InvalidArgument(field, reason));
     }
 }

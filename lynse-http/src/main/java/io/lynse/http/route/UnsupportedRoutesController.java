@@ -44,21 +44,6 @@ final class UnsupportedRoutesController {
         reject(request, response, "named vector fields");
     }
 
-    @PostMapping({
-        "/snapshot_database",
-        "/restore_database",
-        "/snapshot_collection",
-        "/restore_collection"
-    })
-    void snapshots(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        reject(request, response, "snapshots");
-    }
-
-    @PostMapping({"/export_collection", "/import_collection"})
-    void exports(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        reject(request, response, "export and import");
-    }
-
     @PostMapping({"/write_blob", "/delete_blob"})
     void writeBlob(HttpServletRequest request, HttpServletResponse response) throws IOException {
         reject(request, response, "blobs");
