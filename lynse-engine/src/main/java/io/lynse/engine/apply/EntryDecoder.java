@@ -155,7 +155,15 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
-            case APPEND_EVENTS, EXPIRE_BLOCKS, RECORD_REMOTE_BLOCK, SEAL_BLOCKS ->
+            case ATTACH_VECTORS,
+                    DELETE_MATCHING,
+                    DEFINE_VECTOR_FIELD,
+                    WRITE_BLOB,
+                    DELETE_BLOB,
+                    APPEND_EVENTS,
+                    EXPIRE_BLOCKS,
+                    RECORD_REMOTE_BLOCK,
+                    SEAL_BLOCKS ->
                     throw new IllegalArgumentException("not an entry of a vector collection");
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("entry type is not set");

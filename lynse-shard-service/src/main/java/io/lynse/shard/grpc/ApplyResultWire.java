@@ -31,7 +31,9 @@ final class ApplyResultWire {
                             ids == null
                                     ? KeyClaimed.getDefaultInstance()
                                     : KeyClaimed.newBuilder().setIds(Wire.range(ids)).build());
-            case ApplyResult.DatabaseChanged _, ApplyResult.EventsAppended _ -> {}
+            case ApplyResult.DatabaseChanged _,
+                    ApplyResult.EventsAppended _,
+                    ApplyResult.RowsChanged _ -> {}
             case ApplyResult.CollectionChanged(var info) -> {
                 try {
                     out.setCollection(collectionState(engine.stats(info.id(), false), engine));

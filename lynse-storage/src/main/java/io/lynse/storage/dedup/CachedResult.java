@@ -41,6 +41,8 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
 
     record RowsMarked() implements Outcome {}
 
+    record RowsChanged(long count) implements Outcome {}
+
     record RowsCompacted(long removed) implements Outcome {}
 
     /**
@@ -73,6 +75,7 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
                             new RowsGenerated(range);
                     case ApplyResult.RowsWritten _ -> new RowsWritten();
                     case ApplyResult.EventsAppended(long events) -> new EventsAppended(events);
+                    case ApplyResult.RowsChanged(long count) -> new RowsChanged(count);
                     case ApplyResult.RowsMarked _ -> new RowsMarked();
                     case ApplyResult.RowsCompacted(long removed) -> new RowsCompacted(removed);
                     case ApplyResult.KeyClaimed(var ids) -> new KeyClaimed(ids);
@@ -123,6 +126,7 @@ public record CachedResult(WriteId writeId, Lsn lsn, long digest, Outcome outcom
                                             retry.entry().suppliedIds(), Ids.NONE));
                     case RowsGenerated(var ids) -> new ApplyResult.RowsWritten(ids);
                     case EventsAppended(long events) -> new ApplyResult.EventsAppended(events);
+                    case RowsChanged(long count) -> new ApplyResult.RowsChanged(count);
                     case RowsMarked _ -> new ApplyResult.RowsMarked();
                     case RowsCompacted(long removed) -> new ApplyResult.RowsCompacted(removed);
                     case KeyClaimed(var ids) -> new ApplyResult.KeyClaimed(ids);

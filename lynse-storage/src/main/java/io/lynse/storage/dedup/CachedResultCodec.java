@@ -24,6 +24,7 @@ public final class CachedResultCodec {
             case CachedResult.RowsWritten _ -> out.setRowsWritten(true);
             case CachedResult.RowsGenerated(var ids) -> out.setRowsGenerated(Wire.range(ids));
             case CachedResult.EventsAppended(long events) -> out.setEventsAppended(events);
+            case CachedResult.RowsChanged(long count) -> out.setRowsChanged(count);
             case CachedResult.RowsMarked _ -> out.setRowsMarked(true);
             case CachedResult.RowsCompacted(long removed) -> out.setRowsCompacted(removed);
             case CachedResult.KeyClaimed(var ids) ->
@@ -55,6 +56,7 @@ public final class CachedResultCodec {
             case ROWS_GENERATED ->
                     new CachedResult.RowsGenerated(Wire.range(in.getRowsGenerated()));
             case EVENTS_APPENDED -> new CachedResult.EventsAppended(in.getEventsAppended());
+            case ROWS_CHANGED -> new CachedResult.RowsChanged(in.getRowsChanged());
             case ROWS_MARKED -> new CachedResult.RowsMarked();
             case ROWS_COMPACTED -> new CachedResult.RowsCompacted(in.getRowsCompacted());
             case KEY_CLAIMED ->

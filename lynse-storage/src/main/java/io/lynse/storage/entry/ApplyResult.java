@@ -22,6 +22,12 @@ public record ApplyResult(Lsn lsn, Result result) {
     public record RowsMarked() implements Result {}
 
     /**
+     * @param count the number of rows that received a vector or a tombstone, or the number of blobs
+     *     that were written or deleted
+     */
+    public record RowsChanged(long count) implements Result {}
+
+    /**
      * @param removed the number of rows that were permanently removed
      */
     public record RowsCompacted(long removed) implements Result {}
