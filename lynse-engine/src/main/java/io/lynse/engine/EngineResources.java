@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
@@ -28,6 +29,8 @@ public final class EngineResources implements AutoCloseable {
     final ComputePool searchPool;
     final QuantizedVectorCache quantizedVectors;
     final Searcher searcher;
+    final SegmentIndexCache segmentIndexes =
+            new SegmentIndexCache(SegmentIndexCache.defaultBytesMax());
     final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
@@ -69,6 +72,7 @@ public final class EngineResources implements AutoCloseable {
     public void close() {
         searchPool.close();
         quantizedVectors.close();
+        segmentIndexes.close();
         verifications.close();
         mergeFollowUps.close();
         flushes.close();

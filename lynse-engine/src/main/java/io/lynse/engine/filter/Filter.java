@@ -21,6 +21,7 @@ import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A parsed {@code where} condition that can be evaluated against rows. Immutable. */
 public final class Filter {
@@ -62,6 +63,15 @@ public final class Filter {
         var builder = new ExpressionBuilder();
         Expression root = builder.visit(parser.filter());
         return new Filter(condition, builder.names(), root);
+    }
+
+    /**
+     * Returns a test of a row's encoded fields that has no deadline, so its result depends only on
+     * the row. The test is not thread-safe.
+     */
+    public Predicate<byte[]> rowPredicate() {
+        Matcher matcher = matcher(new Deadline(1, () -> 0)); // This clock never advances.
+        return fields -> matcher.matches(fields, 0);
     }
 
     /** Returns the condition as the client wrote it. */

@@ -142,7 +142,7 @@ public final class Searcher {
                 });
     }
 
-    private static Hits hits(
+    static Hits hits(
             ReadView view, List<TopRows.Hit> found, boolean withFields, RequestMemory memory)
             throws IOException {
         var scores = new float[found.size()];

@@ -1,0 +1,19 @@
+package io.lynse.engine.cache;
+
+import java.util.concurrent.CancellationException;
+
+/**
+ * The memory of one index build. When the build ends, the cache replaces all reservations with the
+ * size of the finished index.
+ */
+public interface BuildMemory {
+
+    /**
+     * Reserves additional memory. A long build also calls this periodically with 0, so that it can
+     * be stopped.
+     *
+     * @throws CancellationException if the memory is not available or the cache is closed. The
+     *     build must let this exception propagate.
+     */
+    void reserve(long bytes);
+}

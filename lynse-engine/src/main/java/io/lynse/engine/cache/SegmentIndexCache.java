@@ -1,0 +1,349 @@
+package io.lynse.engine.cache;
+
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Deadline;
+
+import org.apache.lucene.index.IndexReader.CacheHelper;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.util.Accountable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The derived indexes of all segments of a process, within one heap budget. Every index is
+ * optional: a caller that receives null scans the segment instead. Thread-safe.
+ *
+ * <p>An entry belongs to a Lucene <em>core</em>, which all views of a segment share, and is removed
+ * when the core closes. That cannot happen during a build: a caller retains its view, and the
+ * background thread retains the segment.
+ *
+ * <p>Plain LRU eviction thrashes if a repeated query needs more than the budget, because each build
+ * evicts the index that the query needs next. An index is therefore evicted only if it has been
+ * idle for {@link #IDLE_MIN}. Otherwise the build is refused, and is not retried for the same
+ * period. Background builds are speculative: they evict nothing, use at most half of the budget,
+ * and their results can be evicted at any time until their first use.
+ */
+public final class SegmentIndexCache implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(SegmentIndexCache.class);
+
+    static final Duration IDLE_MIN = Duration.ofMinutes(1);
+
+    /** The size of an entry and its key. Charging it limits the number of entries. */
+    static final long ENTRY_BYTES = 512;
+
+    private static final int HEAP_DIVISOR = 8;
+    private static final int QUEUE_MAX = 1_024;
+    private static final long DEADLINE_CHECK_MILLIS = 20;
+
+    private record EntryId(Object core, SegmentIndexKey<?> key) {}
+
+    /** One index, or the record of a build without a result. Guarded by the cache's lock. */
+    private static final class IndexEntry {
+        final EntryId id;
+        final boolean background;
+        final CountDownLatch finished = new CountDownLatch(1);
+        @Nullable Accountable index;
+        boolean retryable = true;
+        long bytes;
+        long usedNanos;
+
+        IndexEntry(EntryId id, boolean background) {
+            this.id = id;
+            this.background = background;
+        }
+
+        boolean isBuilding() {
+            return finished.getCount() > 0;
+        }
+    }
+
+    private final long bytesMax;
+    private final LongSupplier nanoClock;
+    private final Set<EntryId> queued = ConcurrentHashMap.newKeySet();
+    private final ThreadPoolExecutor executor =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(QUEUE_MAX),
+                    Thread.ofPlatform()
+                            .daemon()
+                            .priority(Thread.MIN_PRIORITY)
+                            .name("lynse-segment-index")
+                            .factory());
+    private volatile boolean closed;
+
+    // Guarded by this.
+    private final Map<Object, Map<SegmentIndexKey<?>, IndexEntry>> byCore = new HashMap<>();
+    private long bytes;
+
+    /**
+     * @param bytesMax the heap limit for all indexes and running builds. With 0, nothing is built.
+     */
+    public SegmentIndexCache(long bytesMax) {
+        this(bytesMax, System::nanoTime);
+    }
+
+    SegmentIndexCache(long bytesMax, LongSupplier nanoClock) {
+        this.bytesMax = bytesMax;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns the default budget, which is an eighth of the heap. */
+    public static long defaultBytesMax() {
+        return Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    }
+
+    /** Returns the index if it is ready, and otherwise null. Neither builds nor waits. */
+    public <T extends Accountable> @Nullable T find(SegmentView segment, SegmentIndexKey<T> key) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        return core == null ? null : use(lookUp(new EntryId(core.getKey(), key)), key);
+    }
+
+    /**
+     * Returns the index. If it is missing, this builds it on the calling thread, or waits for the
+     * thread that is building it. The caller must keep the view retained.
+     *
+     * @param deadline limits the wait. A build that has started always finishes, because requests
+     *     with a short timeout would otherwise never get an index.
+     * @return null if the index does not fit or cannot be built
+     * @throws LynseException DeadlineExceeded, or Unavailable if the thread is interrupted
+     */
+    public <T extends Accountable> @Nullable T getOrBuild(
+            SegmentView segment, SegmentIndexKey<T> key, Deadline deadline) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        if (core == null) return null;
+        var id = new EntryId(core.getKey(), key);
+        while (true) {
+            T ready = use(lookUp(id), key);
+            if (ready != null) return ready;
+            checkDeadline(deadline);
+            IndexEntry claimed = claim(core, id, false);
+            if (claimed != null) {
+                build(claimed, segment);
+                return use(claimed, key);
+            }
+            IndexEntry existing = lookUp(id);
+            if (existing == null) return null;
+            await(existing, deadline);
+            // A background build has less memory, so its refusal is not final.
+            if (!existing.background || !isRefused(existing)) return use(existing, key);
+        }
+    }
+
+    /**
+     * Queues a low-priority build unless the index exists. Does not block. The request is dropped
+     * if the queue is full or the segment's reader closes first.
+     */
+    public void buildInBackground(SegmentView segment, SegmentIndexKey<?> key) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        if (core == null) return;
+        var id = new EntryId(core.getKey(), key);
+        if (!needsBuild(lookUp(id), true) || !queued.add(id)) return;
+        try {
+            executor.execute(() -> runQueued(segment, core, id));
+        } catch (RejectedExecutionException rejected) {
+            queued.remove(id);
+        }
+    }
+
+    /** Returns the size of all indexes and running builds. */
+    public synchronized long bytes() {
+        return bytes;
+    }
+
+    /** Returns the number of background builds that are queued or running. */
+    public int pending() {
+        return queued.size();
+    }
+
+    /** Cancels all builds, and waits for the background thread. */
+    @Override
+    public void close() {
+        closed = true;
+        executor.close(); // An interrupt could close a file channel that Lucene shares.
+    }
+
+    private void runQueued(SegmentView segment, CacheHelper core, EntryId id) {
+        LeafReader reader = segment.reader();
+        try {
+            if (closed || !reader.tryIncRef()) return;
+            try {
+                IndexEntry claimed = claim(core, id, true);
+                if (claimed != null) build(claimed, segment);
+            } finally {
+                reader.decRef();
+            }
+        } catch (IOException | RuntimeException failure) {
+            log.atWarn()
+                    .addKeyValue("segment", reader)
+                    .setCause(failure)
+                    .log("failed to release segment after an index build");
+        } finally {
+            queued.remove(id);
+        }
+    }
+
+    private synchronized @Nullable IndexEntry lookUp(EntryId id) {
+        Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(id.core);
+        return entries == null ? null : entries.get(id.key);
+    }
+
+    @SuppressWarnings({
+        "unchecked",
+        "unused"
+    }) // The key built the index, so the key gives its type.
+    private synchronized <T extends Accountable> @Nullable T use(
+            @Nullable IndexEntry entry, SegmentIndexKey<T> key) {
+        if (entry == null || entry.index == null) return null;
+        entry.usedNanos = nanoClock.getAsLong();
+        return (T) entry.index;
+    }
+
+    private synchronized boolean isRefused(IndexEntry entry) {
+        return !entry.isBuilding() && entry.index == null && entry.retryable;
+    }
+
+    private synchronized boolean needsBuild(@Nullable IndexEntry entry, boolean background) {
+        return entry == null
+                || isRefused(entry) && (isIdle(entry) || entry.background && !background);
+    }
+
+    private boolean isIdle(IndexEntry entry) {
+        return nanoClock.getAsLong() - entry.usedNanos >= IDLE_MIN.toNanos();
+    }
+
+    /** Returns an entry that the caller must build, or null if no build is needed or possible. */
+    private @Nullable IndexEntry claim(CacheHelper core, EntryId id, boolean background) {
+        boolean firstOfCore;
+        synchronized (this) {
+            firstOfCore = byCore.putIfAbsent(id.core, new HashMap<>()) == null;
+        }
+        // Lucene holds a lock while it calls listeners, so this call must not hold the cache's.
+        if (firstOfCore) core.addClosedListener(this::removeCore);
+        synchronized (this) {
+            IndexEntry previous = lookUp(id);
+            if (!needsBuild(previous, background)) return null;
+            if (previous != null) remove(previous);
+            var entry = new IndexEntry(id, background);
+            Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(id.core);
+            if (entries == null || !tryReserve(entry, ENTRY_BYTES)) return null;
+            entries.put(id.key, entry);
+            return entry;
+        }
+    }
+
+    private void build(IndexEntry entry, SegmentView segment) {
+        Accountable index = null;
+        boolean retryable = true;
+        try {
+            index =
+                    entry.id.key.build(
+                            segment,
+                            more -> {
+                                if (closed || more > 0 && !tryReserve(entry, more)) {
+                                    throw new CancellationException("index build cancelled");
+                                }
+                            });
+            retryable = index != null;
+        } catch (CancellationException refused) {
+            log.atDebug().addKeyValue("segment", segment.reader()).log("index does not fit");
+        } catch (IOException | RuntimeException | InternalError failure) {
+            // A failed read of a mapped file is an InternalError. The scan will report corruption.
+            log.atWarn()
+                    .addKeyValue("segment", segment.reader())
+                    .setCause(failure)
+                    .log("failed to index segment; it will be scanned");
+        } finally {
+            finish(entry, index, retryable);
+        }
+    }
+
+    private synchronized void finish(
+            IndexEntry entry, @Nullable Accountable index, boolean retryable) {
+        bytes -= entry.bytes - ENTRY_BYTES;
+        entry.bytes = ENTRY_BYTES;
+        if (index != null && tryReserve(entry, index.ramBytesUsed())) entry.index = index;
+        entry.retryable = retryable;
+        boolean unused = entry.background && entry.index != null;
+        entry.usedNanos = nanoClock.getAsLong() - (unused ? IDLE_MIN.toNanos() : 0);
+        entry.finished.countDown();
+    }
+
+    private synchronized boolean tryReserve(IndexEntry entry, long more) {
+        long excess = bytes + more - (entry.background ? bytesMax / 2 : bytesMax);
+        if (excess > 0 && (entry.background || !evict(excess))) return false;
+        bytes += more;
+        entry.bytes += more;
+        return true;
+    }
+
+    /** Frees at least the given size from the least recently used idle entries, or nothing. */
+    private boolean evict(long size) {
+        var idle = new ArrayList<IndexEntry>();
+        for (Map<SegmentIndexKey<?>, IndexEntry> entries : byCore.values()) {
+            for (IndexEntry entry : entries.values()) {
+                if (!entry.isBuilding() && isIdle(entry)) idle.add(entry);
+            }
+        }
+        if (idle.stream().mapToLong(entry -> entry.bytes).sum() < size) return false;
+        long now = nanoClock.getAsLong();
+        idle.sort(Comparator.comparingLong(entry -> entry.usedNanos - now));
+        long target = bytes - size;
+        for (int i = 0; bytes > target; i++) remove(idle.get(i));
+        return true;
+    }
+
+    private void remove(IndexEntry entry) {
+        Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(entry.id.core);
+        if (entries != null && entries.remove(entry.id.key, entry)) bytes -= entry.bytes;
+    }
+
+    private synchronized void removeCore(Object core) {
+        Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.remove(core);
+        if (entries != null) entries.values().forEach(entry -> bytes -= entry.bytes);
+    }
+
+    private static void await(IndexEntry entry, Deadline deadline) {
+        try {
+            while (!entry.finished.await(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                checkDeadline(deadline);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new LynseException(
+                    new LynseError.Unavailable("the read was interrupted", Duration.ofSeconds(1)),
+                    interrupted);
+        }
+    }
+
+    private static void checkDeadline(Deadline deadline) {
+        if (deadline.passed()) {
+            throw new LynseException(
+                    new LynseError.DeadlineExceeded(
+                            "the request timed out before an index was ready: retry, or increase"
+                                    + " the timeout"));
+        }
+    }
+}
