@@ -23,9 +23,17 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.blob.BlobRange;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
 import io.lynse.storage.LocalReplica;
 import io.lynse.storage.StorageSettings;
 import io.lynse.storage.Store;
@@ -47,6 +55,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -376,6 +385,96 @@ public final class Engine implements AutoCloseable {
             RequestMemory memory,
             Deadline deadline) {
         return dataset().reads.read(id, selection, withVectors, withFields, memory, deadline);
+    }
+
+    /**
+     * Searches the live rows that have a vector in a named field. The options must have a metric.
+     * Throws the same errors as {@link #search}. Blocks.
+     */
+    public Hits searchVectorField(
+            CollectionId id, String field, Query query, RequestMemory memory, Deadline deadline) {
+        throw new UnsupportedOperationException("searchVectorField");
+    }
+
+    /**
+     * Returns the live rows whose sparse vectors have the highest inner product, except those that
+     * score 0. Throws the same errors as {@link #search}. Blocks.
+     */
+    public Hits searchSparse(
+            CollectionId id,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
+        throw new UnsupportedOperationException("searchSparse");
+    }
+
+    /**
+     * Returns this node's BM25 statistics for a query. Throws the same errors as {@link #search}.
+     * Blocks.
+     */
+    public TextStatistics textStatistics(
+            CollectionId id, TextQuery query, RequestMemory memory, Deadline deadline) {
+        throw new UnsupportedOperationException("textStatistics");
+    }
+
+    /**
+     * Returns the live rows with the highest BM25 score. Throws the same errors as {@link #search}.
+     * Blocks.
+     *
+     * @param global the statistics of all shard groups, or null to use this node's
+     */
+    public Hits searchText(
+            CollectionId id,
+            TextQuery query,
+            @Nullable TextStatistics global,
+            RequestMemory memory,
+            Deadline deadline) {
+        throw new UnsupportedOperationException("searchText");
+    }
+
+    /**
+     * Reads one page of rows in insertion order. Throws the same errors as {@link #read}. Blocks.
+     */
+    public RowPage readPage(
+            CollectionId id, PageRequest request, RequestMemory memory, Deadline deadline) {
+        throw new UnsupportedOperationException("readPage");
+    }
+
+    /** Counts a set of rows. Throws the same errors as {@link #read}. Blocks. */
+    public long count(CollectionId id, RowScope scope, RequestMemory memory, Deadline deadline) {
+        throw new UnsupportedOperationException("count");
+    }
+
+    /**
+     * Returns a part of a blob, or empty if the key has no blob or an empty one. Blocks.
+     *
+     * @param memory the memory that holds the result
+     * @throws LynseException NotFound, Unavailable, Overloaded, PayloadTooLarge, or InvalidArgument
+     *     if the offset lies beyond the end
+     */
+    public Optional<ByteBuffer> readBlob(
+            CollectionId id, String key, BlobRange range, RequestMemory memory) {
+        throw new UnsupportedOperationException("readBlob");
+    }
+
+    /**
+     * Returns at most {@code limit} blob keys, in the order of their UTF-8 bytes. Blocks.
+     *
+     * @param after the last key of the previous call, or null to start at the first key
+     * @throws LynseException NotFound or Unavailable
+     */
+    public List<String> listBlobKeys(CollectionId id, @Nullable String after, int limit) {
+        throw new UnsupportedOperationException("listBlobKeys");
+    }
+
+    /**
+     * Returns the named vector fields, sorted by name.
+     *
+     * @throws LynseException NotFound
+     */
+    public List<VectorField> vectorFields(CollectionId id) {
+        throw new UnsupportedOperationException("vectorFields");
     }
 
     /** Returns whether the collection contains the row, with or without a tombstone. Blocks. */

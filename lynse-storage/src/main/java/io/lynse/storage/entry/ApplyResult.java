@@ -22,6 +22,8 @@ public record ApplyResult(Lsn lsn, Result result) {
     public record RowsMarked() implements Result {}
 
     /**
+     * Rows or blobs were changed.
+     *
      * @param count the number of rows that received a vector or a tombstone, or the number of blobs
      *     that were written or deleted
      */
