@@ -3,6 +3,8 @@ package io.lynse.model;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Arrays;
 import java.util.HashSet;
 
@@ -25,7 +27,12 @@ public final class BatchRules {
      * @throws LynseException InvalidArgument for the first violation
      */
     public static void check(RowBatch batch, ElementType stored) {
-        int dimension = batch.vectors().dimension();
+        check(batch.ids(), batch.vectors(), stored);
+    }
+
+    /** Validates the ids, if any, and the vectors of a batch. */
+    public static void check(@Nullable Ids ids, Vectors vectors, ElementType stored) {
+        int dimension = vectors.dimension();
         if (dimension < 1 || dimension > CollectionSpec.DIMENSION_MAX) {
             throw invalid(
                     "vectors",
@@ -34,13 +41,12 @@ public final class BatchRules {
                             + ", got "
                             + dimension);
         }
-        Ids ids = batch.ids();
         if (ids != null) {
             checkLength(ids);
             checkDistinct(ids);
         }
-        if (stored == ElementType.FLOAT16 && batch.vectors().encoding() == ElementType.FLOAT32) {
-            checkFloat16Range(batch.vectors());
+        if (stored == ElementType.FLOAT16 && vectors.encoding() == ElementType.FLOAT32) {
+            checkFloat16Range(vectors);
         }
     }
 

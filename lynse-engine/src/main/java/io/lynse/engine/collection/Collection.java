@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.filter.Filter;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
 import io.lynse.engine.index.hnsw.GraphBuilds;
@@ -11,9 +12,11 @@ import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.CommitPin;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * One collection on this node. A single thread applies entries in LSN order. Each entry is applied
@@ -307,6 +311,40 @@ public final class Collection implements AutoCloseable {
                     RowTable rows = state.rows();
                     if (rows != null) rows.setTombstones(ids, tombstone);
                     return true;
+                });
+    }
+
+    /**
+     * Attaches vectors to existing rows, with or without a tombstone. Each row keeps its vector,
+     * fields, order stamp and tombstone. The caller must check a named batch against its field's
+     * dimension.
+     *
+     * @param stored the element type of the named field; ignored for a sparse batch
+     * @throws LynseException InvalidArgument if the batch fails {@link
+     *     io.lynse.model.attachment.AttachmentRules}, an id does not exist, or a row already has a
+     *     vector in the named field. Nothing is changed.
+     * @throws CollectionUnavailableException if the collection is or becomes unavailable
+     */
+    public void attach(Lsn lsn, AttachmentBatch batch, ElementType stored) {
+        state.attach(lsn, batch, stored);
+    }
+
+    /**
+     * Sets the tombstones of those given rows whose current fields match a condition. Unknown ids
+     * are ignored. The evaluation has no deadline, so every member gets the same result. Throws the
+     * same exceptions as {@link #write}.
+     *
+     * @param where the condition, or null to match every row
+     * @return the number of matching rows that had no tombstone before
+     */
+    public long deleteMatching(Lsn lsn, Ids ids, @Nullable Condition where) {
+        return state.apply(
+                lsn,
+                () -> {
+                    Predicate<byte[]> matches =
+                            where == null ? fields -> true : Filter.of(where).rowPredicate();
+                    RowTable rows = state.rows();
+                    return rows == null ? 0L : rows.deleteMatching(ids, matches);
                 });
     }
 

@@ -3,6 +3,7 @@ package io.lynse.engine.collection;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.memtable.Layers;
+import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
@@ -13,6 +14,9 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.AttachmentRules;
+import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.disk.DiskFull;
@@ -140,7 +144,6 @@ final class CollectionState implements FlushCycle.Owner {
     /** See {@link Collection#write}. */
     Ids write(Lsn lsn, RowBatch batch, long clock) {
         long bytes = RowTable.estimateBytes(batch, elementType);
-        boolean exceedsBudget = bytes > flushScheduler.budget().bytesMax();
         flushScheduler.budget().awaitCapacity(bytes);
         return apply(
                 lsn,
@@ -158,10 +161,50 @@ final class CollectionState implements FlushCycle.Owner {
                                         view.counts());
                         publish(); // Publish the new table's layers.
                     }
-                    return exceedsBudget
+                    return bypassesMemtable(bytes, table.keptAttachmentBytes(batch))
                             ? segmentWriter.writeThrough(flushAll(table), batch, clock)
                             : table.write(batch, clock);
                 });
+    }
+
+    /** See {@link Collection#attach}. */
+    void attach(Lsn lsn, AttachmentBatch batch, ElementType stored) {
+        Ids ids = batch.ids();
+        long bytes =
+                Memtable.estimateBytes(
+                        ids.size(),
+                        view.dimension(),
+                        elementType,
+                        EncodedAttachments.addedBytes(batch, stored));
+        flushScheduler.budget().awaitCapacity(bytes);
+        apply(
+                lsn,
+                () -> {
+                    AttachmentRules.check(batch, stored);
+                    if (ids.size() == 0) return false;
+                    RowTable rows = table;
+                    if (rows == null) throw RowTable.unknownId(ids.get(0));
+                    if (bypassesMemtable(bytes, rows.validate(batch))) {
+                        segmentWriter.attachThrough(flushAll(rows), batch, stored);
+                    } else {
+                        rows.attach(batch, stored);
+                    }
+                    return true;
+                });
+    }
+
+    /**
+     * Returns whether a batch must go directly to Lucene. The size of the stored data that a batch
+     * copies is known only under the lock, where a write cannot wait for the budget. That part may
+     * exceed the budget by at most one memtable.
+     *
+     * @param admittedBytes the size for which the batch has waited
+     * @param copiedBytes the size of the stored fields and attachments that the batch copies
+     */
+    private boolean bypassesMemtable(long admittedBytes, long copiedBytes) {
+        long copied = Memtable.estimateBytes(0, dimension, elementType, copiedBytes);
+        return admittedBytes + copied > flushScheduler.budget().bytesMax()
+                || copied > flushScheduler.thresholds().bytes();
     }
 
     interface Change<T> {

@@ -4,9 +4,11 @@ import io.lynse.engine.memtable.ChunkPool;
 import io.lynse.engine.memtable.IdBloomFilter;
 import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.Layers;
+import io.lynse.engine.memtable.LuceneSegment;
 import io.lynse.engine.memtable.Memtable;
 import io.lynse.engine.memtable.MemtableSnapshot;
 import io.lynse.engine.memtable.Overlay;
+import io.lynse.engine.memtable.RowLocation;
 import io.lynse.engine.memtable.RowLookup;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowCounts;
@@ -18,6 +20,8 @@ import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.WriteKind;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.EncodedAttachments;
 import io.lynse.model.field.Fields;
 
 import org.apache.lucene.util.BytesRef;
@@ -25,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * The applied rows of a collection, in layers: the active memtable, an optional frozen memtable,
@@ -55,6 +62,9 @@ final class RowTable {
     private volatile @Nullable IdBloomFilter filter;
     private volatile boolean filterNeeded;
 
+    // If false, writes skip every step that concerns attachments.
+    private boolean mayHoldAttachments;
+
     private final RowCounter counter;
 
     /**
@@ -73,6 +83,8 @@ final class RowTable {
         active = newTable();
         layers = stored.withActive(active);
         if (segments().segments().isEmpty()) filter = IdBloomFilter.empty();
+        mayHoldAttachments =
+                segments().segments().stream().anyMatch(LuceneSegment::mayHoldAttachments);
         counter = new RowCounter(counts);
     }
 
@@ -177,25 +189,153 @@ final class RowTable {
     /**
      * Like {@link #write}, but sends the rows directly to Lucene in parts. They become visible only
      * after {@link #completeFlush}. All earlier rows must already be flushed.
+     *
+     * @param partBytes the memtable size at which a part ends
      */
-    Ids writeThrough(RowBatch batch, long clock, int partRows, Sink sink) throws IOException {
+    Ids writeThrough(RowBatch batch, long clock, long partBytes, Sink sink) throws IOException {
         Ids ids = validateAndAssignIds(batch);
-        Memtable published = active;
         filter = null; // These rows bypass the filter, so it must be rebuilt.
         filterNeeded = true;
-        for (int from = 0; from < batch.count(); from += partRows) {
+        MemorySegment vectors = MemorySegment.ofBuffer(batch.vectors().data());
+        boolean mayExist = batch.kind() == WriteKind.UPSERT;
+        writeInParts(
+                batch.count(),
+                row -> writeRow(batch, ids, row, vectors, clock, mayExist),
+                partBytes,
+                sink);
+        counter.recordStamp(clock);
+        return ids;
+    }
+
+    /** Writes one row of a batch to the active memtable. */
+    private interface RowStep {
+        void write(int row) throws IOException;
+    }
+
+    private void writeInParts(int count, RowStep step, long partBytes, Sink sink)
+            throws IOException {
+        Memtable published = active;
+        int row = 0;
+        while (row < count) {
             Memtable part = newTable();
             part.retain();
             active = part;
             try {
-                writeRows(batch, ids, from, Math.min(batch.count(), from + partRows), clock);
+                do {
+                    step.write(row++);
+                } while (row < count && part.bytes() < partBytes);
                 sink.accept(part.snapshot());
             } finally {
                 active = published;
                 part.release();
             }
         }
-        return ids;
+    }
+
+    /**
+     * Checks a batch that passes {@link io.lynse.model.attachment.AttachmentRules} against the
+     * stored rows.
+     *
+     * @return the size of the stored fields and attachments that attaching copies to the memtable
+     * @throws LynseException InvalidArgument if a row is missing or already has the named vector
+     */
+    long validate(AttachmentBatch batch) throws IOException {
+        Ids ids = batch.ids();
+        long copiedBytes = 0;
+        for (int row = 0; row < ids.size(); row++) {
+            RowLocation found = locate(ids, row);
+            if (found == null) throw unknownId(ids.get(row));
+            EncodedAttachments attached = found.attachments();
+            if (batch instanceof AttachmentBatch.Named named
+                    && attached.named(named.field()) != null) {
+                throw invalidIds(
+                        "external id "
+                                + ids.get(row)
+                                + " already has a vector in field '"
+                                + named.field()
+                                + "'");
+            }
+            copiedBytes += attached.length() + found.fields().length;
+        }
+        return copiedBytes;
+    }
+
+    /**
+     * Attaches the vectors of a {@linkplain #validate validated} batch.
+     *
+     * @param stored the element type of the named field
+     */
+    void attach(AttachmentBatch batch, ElementType stored) throws IOException {
+        for (int row = 0; row < batch.ids().size(); row++) attachRow(batch, stored, row);
+    }
+
+    /** Like {@link #attach}, but writes directly to Lucene as {@link #writeThrough} does. */
+    void attachThrough(AttachmentBatch batch, ElementType stored, long partBytes, Sink sink)
+            throws IOException {
+        writeInParts(batch.ids().size(), row -> attachRow(batch, stored, row), partBytes, sink);
+    }
+
+    private void attachRow(AttachmentBatch batch, ElementType stored, int row) throws IOException {
+        Ids ids = batch.ids();
+        mayHoldAttachments = true;
+        int slot = active.find(ids, row);
+        EncodedAttachments inMemtable =
+                slot == MemtableSnapshot.ABSENT ? null : active.attachments(slot);
+        if (inMemtable != null) {
+            active.setAttachments(slot, changed(inMemtable, batch, stored, row));
+            return;
+        }
+        RowLocation below = existingBelow(ids, row);
+        // The copy gets a new hash, so corruption that is not detected here would become permanent.
+        float[] vector = below.verifiedVector();
+        EncodedAttachments attached = changed(below.attachments(), batch, stored, row);
+        boolean tombstoned;
+        if (slot == MemtableSnapshot.ABSENT) {
+            LowerVersion lower = Objects.requireNonNull(findBelow(ids, row));
+            tombstoned = lower.tombstoned;
+            slot = openSlot(ids, row, lower);
+        } else {
+            tombstoned = active.isDeleted(slot);
+        }
+        active.copyIn(slot, vector, below.fields(), attached, tombstoned);
+    }
+
+    private static EncodedAttachments changed(
+            EncodedAttachments before, AttachmentBatch batch, ElementType stored, int row) {
+        return switch (batch) {
+            case AttachmentBatch.Sparse sparse -> before.withSparse(sparse.vectors().get(row));
+            case AttachmentBatch.Named named ->
+                    before.withNamed(named.field(), named.vectors(), row, stored);
+        };
+    }
+
+    /** Returns the size of the stored attachments that writing a batch copies to the memtable. */
+    long keptAttachmentBytes(RowBatch batch) throws IOException {
+        Ids ids = batch.ids();
+        if (!mayHoldAttachments || ids == null || batch.kind() != WriteKind.UPSERT) return 0;
+        long bytes = 0;
+        for (int row = 0; row < ids.size(); row++) {
+            RowLocation found = locate(ids, row);
+            if (found != null) bytes += found.attachments().length();
+        }
+        return bytes;
+    }
+
+    /**
+     * Sets the tombstones of those rows whose fields match. Unknown ids are ignored.
+     *
+     * @param matches tests the LDBF1 fields of a row. If it throws, nothing is changed.
+     * @return the number of rows that had no tombstone before
+     */
+    long deleteMatching(Ids ids, Predicate<byte[]> matches) throws IOException {
+        var matching = new BitSet(ids.size());
+        for (int row = 0; row < ids.size(); row++) {
+            RowLocation found = locate(ids, row);
+            if (found != null && matches.test(found.fields())) matching.set(row);
+        }
+        long before = counts().tombstones();
+        setTombstones(ids.pick(matching.stream().toArray()), true);
+        return counts().tombstones() - before;
     }
 
     private Ids validateAndAssignIds(RowBatch batch) throws IOException {
@@ -235,11 +375,15 @@ final class RowTable {
             throws IOException {
         Fields given = batch.fields().get(row);
         byte[] fields = given == null ? null : given.encoded();
+        EncodedAttachments attached =
+                mayHoldAttachments && mayExist
+                        ? keptAttachments(ids, row)
+                        : EncodedAttachments.NONE;
         int slot = mayExist ? active.find(ids, row) : MemtableSnapshot.ABSENT;
         if (slot != MemtableSnapshot.ABSENT) {
             if (active.isDeleted(slot)) counter.recordTombstoneChange(false);
             if (fields == null) fields = active.fields(slot);
-            if (fields == null) fields = fieldsBelow(ids, row);
+            if (fields == null) fields = existingBelow(ids, row).fields();
         } else {
             LowerVersion lower = mayExist ? findBelow(ids, row) : null;
             if (lower == null) {
@@ -248,11 +392,16 @@ final class RowTable {
                 if (fields == null) fields = Fields.EMPTY.encoded();
             } else {
                 if (lower.tombstoned) counter.recordTombstoneChange(false);
-                if (fields == null) fields = fieldsBelow(ids, row);
+                if (fields == null) fields = existingBelow(ids, row).fields();
                 slot = openSlot(ids, row, lower);
             }
         }
-        active.write(slot, batch.vectors(), vectors, row, fields);
+        active.write(slot, batch.vectors(), vectors, row, fields, attached);
+    }
+
+    private EncodedAttachments keptAttachments(Ids ids, int row) throws IOException {
+        RowLocation found = locate(ids, row);
+        return found == null ? EncodedAttachments.NONE : found.attachments().copy();
     }
 
     /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */
@@ -294,18 +443,33 @@ final class RowTable {
                 found.doc());
     }
 
+    /** Finds the contents of a row in any layer. Returns null if the row does not exist. */
+    private @Nullable RowLocation locate(Ids ids, int row) throws IOException {
+        if (ids instanceof Ids.Mixed && !ids.get(row).isStorable()) return null;
+        int slot = active.find(ids, row);
+        RowLocation found =
+                slot == MemtableSnapshot.ABSENT ? null : active.snapshot().locate(slot, dimension);
+        return found != null ? found : locateBelow(ids, row);
+    }
+
     /**
-     * Returns the fields of a row that must exist below the active memtable. They come from the
-     * frozen memtable if it stores them, and otherwise from Lucene.
+     * Finds the contents of a row below the active memtable: in the frozen memtable if it stores
+     * them, and otherwise in Lucene.
      */
-    private byte[] fieldsBelow(Ids ids, int row) throws IOException {
+    private @Nullable RowLocation locateBelow(Ids ids, int row) throws IOException {
         Layer frozen = layers.frozen();
         int slot = frozen == null ? MemtableSnapshot.ABSENT : frozen.rows().find(ids, row);
         if (frozen != null && slot != MemtableSnapshot.ABSENT) {
-            int version = frozen.rows().currentVersion(slot);
-            if (!frozen.rows().isTombstoneOnly(version)) return frozen.rows().fields(version);
+            RowLocation found = frozen.rows().locate(slot, dimension);
+            if (found != null) return found;
         }
         RowLookup found = lookUp(ids, row);
+        return found == null ? null : new RowLocation(found.rows(), found.doc());
+    }
+
+    /** Like {@link #locateBelow}, for a row that must exist. */
+    private RowLocation existingBelow(Ids ids, int row) throws IOException {
+        RowLocation found = locateBelow(ids, row);
         if (found == null) {
             throw new IOException(
                     "row "
@@ -313,7 +477,7 @@ final class RowTable {
                             + " has a tombstone change in the memtable but is missing from the"
                             + " segments");
         }
-        return found.rows().fields(found.doc());
+        return found;
     }
 
     private void rejectExistingIds(Ids ids) throws IOException {
@@ -365,6 +529,14 @@ final class RowTable {
 
     private Memtable newTable() {
         return new Memtable(chunks, dimension, elementType);
+    }
+
+    static LynseException unknownId(RowId id) {
+        // An id that is too long to store is also too long for an error message.
+        return invalidIds(
+                id.isStorable()
+                        ? "external id " + id + " does not exist"
+                        : "string IDs cannot exceed " + RowId.TEXT_BYTES_MAX + " bytes");
     }
 
     private static LynseException invalidIds(String reason) {

@@ -5,8 +5,10 @@ import io.lynse.engine.memtable.Layer;
 import io.lynse.engine.memtable.MemtableFlush;
 import io.lynse.engine.memtable.SegmentSet;
 import io.lynse.engine.row.RowDocument;
+import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.AttachmentBatch;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,20 +49,20 @@ final class SegmentWriter {
      *     changed.
      */
     Ids writeThrough(RowTable rows, RowBatch batch, long clock) throws IOException {
-        long partRows =
-                Math.max(
-                        1,
-                        thresholds.bytes()
-                                * batch.count()
-                                / RowTable.estimateBytes(batch, rows.elementType()));
-        Ids ids =
-                rows.writeThrough(
-                        batch,
-                        clock,
-                        (int) Math.min(partRows, batch.count()),
-                        part -> MemtableFlush.writeTo(files.writer(), part, document(rows)));
+        Ids ids = rows.writeThrough(batch, clock, thresholds.bytes(), sink(rows));
         reopen(rows);
         return ids;
+    }
+
+    /** Like {@link #writeThrough}, for a validated batch of attachments. */
+    void attachThrough(RowTable rows, AttachmentBatch batch, ElementType stored)
+            throws IOException {
+        rows.attachThrough(batch, stored, thresholds.bytes(), sink(rows));
+        reopen(rows);
+    }
+
+    private RowTable.Sink sink(RowTable rows) {
+        return part -> MemtableFlush.writeTo(files.writer(), part, document(rows));
     }
 
     /** Reopens the segments. Requires the lock, and all rows must be flushed. */

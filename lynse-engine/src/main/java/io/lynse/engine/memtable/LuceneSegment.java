@@ -91,6 +91,11 @@ public final class LuceneSegment {
         return tombstones == null ? 0 : tombstones.cardinality();
     }
 
+    /** Returns false if no document has attachments. */
+    public boolean mayHoldAttachments() {
+        return reader.getFieldInfos().fieldInfo(RowDocument.ATTACHMENTS) != null;
+    }
+
     /** Returns a new row reader, for use by one thread. */
     public PartRows rows() {
         return new SegmentRows(this);

@@ -4,6 +4,7 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.EncodedAttachments;
 
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,8 @@ public final class Memtable {
     private final AtomicInteger refCount = new AtomicInteger();
     private Slots slots = Slots.of(INITIAL_CAPACITY);
     private Versions versions = Versions.of(INITIAL_CAPACITY);
+    // Indexed by version. The column grows only for versions that have attachments.
+    private @Nullable EncodedAttachments[] attachments = new EncodedAttachments[0];
     private int slotCount;
     private int versionCount;
     private long fieldBytes;
@@ -144,7 +147,7 @@ public final class Memtable {
     /**
      * Estimates how much the given number of new versions adds to {@link #bytes}.
      *
-     * @param fieldBytes the total size of their fields
+     * @param fieldBytes the total size of their fields and attachments
      */
     public static long estimateBytes(
             int rows, int dimension, ElementType elements, long fieldBytes) {
@@ -166,6 +169,7 @@ public final class Memtable {
                 map.reader(),
                 slots,
                 versions,
+                attachments,
                 chunks.chunks(),
                 chunks.elements(),
                 chunks.rowsPerChunk(),
@@ -190,6 +194,14 @@ public final class Memtable {
     public byte @Nullable [] fields(int slot) {
         int version = slots.latest[slot];
         return versions.vectors[version] == NO_VECTOR ? null : versions.fields[version];
+    }
+
+    /**
+     * Returns the attachments of the slot's current version, or null if they are in a lower layer.
+     */
+    public @Nullable EncodedAttachments attachments(int slot) {
+        int version = slots.latest[slot];
+        return versions.vectors[version] == NO_VECTOR ? null : attachmentsAt(attachments, version);
     }
 
     /**
@@ -222,15 +234,46 @@ public final class Memtable {
      * Adds a new live version to the slot.
      *
      * @param fields the row's fields as an LDBF1 object
+     * @param attached the row's attachments, whose bytes must not change afterwards
      */
-    public void write(int slot, Vectors source, MemorySegment sourceData, int row, byte[] fields) {
+    public void write(
+            int slot,
+            Vectors source,
+            MemorySegment sourceData,
+            int row,
+            byte[] fields,
+            EncodedAttachments attached) {
         int vector = chunks.add(source, sourceData, row);
-        fieldBytes += fields.length;
-        addVersion(slot, vector, false, fields);
+        fieldBytes += fields.length + attached.length();
+        addVersion(slot, vector, false, fields, attached);
         versions.owners[vector] = slot;
     }
 
-    /** Sets or clears the row's tombstone without changing its vector or fields. */
+    /** Adds a version to the slot for a row that is copied from a lower layer. */
+    public void copyIn(
+            int slot, float[] vector, byte[] fields, EncodedAttachments attached, boolean deleted) {
+        int number = chunks.add(vector);
+        fieldBytes += fields.length + attached.length();
+        addVersion(slot, number, deleted, fields, attached);
+        versions.owners[number] = slot;
+    }
+
+    /**
+     * Replaces the attachments of a row whose vector is in this memtable. The vector, fields and
+     * tombstone are unchanged.
+     */
+    public void setAttachments(int slot, EncodedAttachments attached) {
+        int previous = slots.latest[slot];
+        fieldBytes += attached.length();
+        addVersion(
+                slot,
+                versions.vectors[previous],
+                versions.deleted[previous],
+                versions.fields[previous],
+                attached);
+    }
+
+    /** Sets or clears the row's tombstone without changing its vector, fields or attachments. */
     public void setTombstone(int slot, boolean tombstone) {
         boolean first = slots.first[slot] == versionCount;
         int previous = slots.latest[slot];
@@ -238,7 +281,13 @@ public final class Memtable {
                 slot,
                 first ? NO_VECTOR : versions.vectors[previous],
                 tombstone,
-                first ? NO_FIELDS : versions.fields[previous]);
+                first ? NO_FIELDS : versions.fields[previous],
+                first ? EncodedAttachments.NONE : attachmentsAt(attachments, previous));
+    }
+
+    static EncodedAttachments attachmentsAt(@Nullable EncodedAttachments[] column, int version) {
+        EncodedAttachments attached = version < column.length ? column[version] : null;
+        return attached == null ? EncodedAttachments.NONE : attached;
     }
 
     MemtableNorms norms() {
@@ -258,12 +307,19 @@ public final class Memtable {
         if (refCount.decrementAndGet() == 0) chunks.free();
     }
 
-    private void addVersion(int slot, int vector, boolean deleted, byte[] fields) {
+    private void addVersion(
+            int slot, int vector, boolean deleted, byte[] fields, EncodedAttachments attached) {
         int version = versionCount;
         if (version == versions.vectors.length) versions = versions.grown();
         versions.vectors[version] = vector;
         versions.deleted[version] = deleted;
         versions.fields[version] = fields;
+        if (!attached.isEmpty()) {
+            if (version >= attachments.length) {
+                attachments = Arrays.copyOf(attachments, versions.vectors.length);
+            }
+            attachments[version] = attached;
+        }
         versions.supersededBy[version] = NOT_SUPERSEDED;
         if (slots.first[slot] < version) versions.supersededBy[slots.latest[slot]] = version;
         slots.latest[slot] = version;

@@ -49,6 +49,7 @@ public final class MemtableFlush {
         return document.of(
                 key,
                 memtable.fields(version),
+                memtable.attachments(version),
                 memtable.clock(slot),
                 memtable.place(slot),
                 memtable.isDeleted(version));

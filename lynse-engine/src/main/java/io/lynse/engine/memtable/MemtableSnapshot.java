@@ -4,8 +4,10 @@ import io.lynse.engine.row.RowKey;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.EncodedAttachments;
 
 import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ public final class MemtableSnapshot {
     private final SlotMap.Reader map;
     private final Memtable.Slots slots;
     private final Memtable.Versions versions;
+    private final @Nullable EncodedAttachments[] attachments;
     private final MemorySegment[] chunks;
     private final ElementType elements;
     private final int rowsPerChunk;
@@ -32,6 +35,7 @@ public final class MemtableSnapshot {
             SlotMap.Reader map,
             Memtable.Slots slots,
             Memtable.Versions versions,
+            @Nullable EncodedAttachments[] attachments,
             MemorySegment[] chunks,
             ElementType elements,
             int rowsPerChunk,
@@ -42,6 +46,7 @@ public final class MemtableSnapshot {
         this.map = map;
         this.slots = slots;
         this.versions = versions;
+        this.attachments = attachments;
         this.chunks = chunks;
         this.elements = elements;
         this.rowsPerChunk = rowsPerChunk;
@@ -135,6 +140,15 @@ public final class MemtableSnapshot {
         return versions.fields()[version];
     }
 
+    /** Returns the attachments of a version that is not tombstone-only. */
+    public EncodedAttachments attachments(int version) {
+        return Memtable.attachmentsAt(attachments, version);
+    }
+
+    boolean mayHoldAttachments() {
+        return attachments.length > 0;
+    }
+
     /**
      * Copies the vector of a version that is not tombstone-only.
      *
@@ -142,6 +156,13 @@ public final class MemtableSnapshot {
      */
     public void copyVector(int version, float[] target) {
         copyRow(versions.vectors()[version], target);
+    }
+
+    /** Returns the location of the slot's row, or null if the row is in a lower layer. */
+    public @Nullable RowLocation locate(int slot, int dimension) {
+        int vector = vector(currentVersion(slot));
+        if (vector == Memtable.NO_VECTOR) return null;
+        return new RowLocation(new MemtableView(this, dimension, null).rows(), vector);
     }
 
     /** Returns the slot for which a vector was written. */

@@ -2,6 +2,7 @@ package io.lynse.engine.memtable;
 
 import io.lynse.engine.row.RowHash;
 import io.lynse.model.ElementType;
+import io.lynse.model.attachment.EncodedAttachments;
 
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public final class MemtableView implements ViewPart {
     }
 
     @Override
+    public boolean mayHoldAttachments() {
+        return memtable.mayHoldAttachments();
+    }
+
+    @Override
     public ElementType elements() {
         return memtable.elements();
     }
@@ -86,7 +92,7 @@ public final class MemtableView implements ViewPart {
 
     private final class Rows implements PartRows {
 
-        private final float[] vector = new float[dimension];
+        private float @Nullable [] vector; // Allocated on first use.
 
         @Override
         public BytesRef key(int row) {
@@ -96,6 +102,11 @@ public final class MemtableView implements ViewPart {
         @Override
         public byte[] fields(int row) {
             return memtable.fields(memtable.currentVersion(memtable.owner(row)));
+        }
+
+        @Override
+        public EncodedAttachments attachments(int row) {
+            return memtable.attachments(memtable.currentVersion(memtable.owner(row)));
         }
 
         @Override
@@ -110,11 +121,13 @@ public final class MemtableView implements ViewPart {
 
         @Override
         public long hash(int row) {
-            return RowHash.of(key(row), vector(row), new BytesRef(fields(row)));
+            return RowHash.withAttachments(
+                    RowHash.of(key(row), vector(row), new BytesRef(fields(row))), attachments(row));
         }
 
         @Override
         public float[] vector(int row) {
+            if (vector == null) vector = new float[dimension];
             memtable.copyRow(row, vector);
             return vector;
         }

@@ -1,5 +1,7 @@
 package io.lynse.engine.memtable;
 
+import io.lynse.model.attachment.EncodedAttachments;
+
 import org.apache.lucene.util.BytesRef;
 
 import java.io.IOException;
@@ -18,6 +20,12 @@ public interface PartRows {
 
     /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */
     byte[] fields(int row) throws IOException;
+
+    /**
+     * Returns the row's sparse and named vectors, which are empty if it has none. The result is
+     * valid until the next call.
+     */
+    EncodedAttachments attachments(int row) throws IOException;
 
     /** Returns the clock value of the row's order stamp. */
     long clock(int row) throws IOException;

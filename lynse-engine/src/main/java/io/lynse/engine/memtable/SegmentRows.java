@@ -3,6 +3,7 @@ package io.lynse.engine.memtable;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.engine.row.RowHash;
 import io.lynse.engine.row.RowKey;
+import io.lynse.model.attachment.EncodedAttachments;
 
 import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.CorruptIndexException;
@@ -24,6 +25,7 @@ final class SegmentRows implements PartRows {
     private final LeafReader reader;
     private @Nullable BinaryDocValues keys;
     private @Nullable BinaryDocValues fields;
+    private @Nullable BinaryDocValues attachments;
     private @Nullable NumericDocValues clocks;
     private @Nullable NumericDocValues places;
     private @Nullable NumericDocValues hashes;
@@ -46,6 +48,16 @@ final class SegmentRows implements PartRows {
         fields = binary(fields, RowDocument.FIELDS, doc);
         BytesRef value = fields.binaryValue();
         return Arrays.copyOfRange(value.bytes, value.offset, value.offset + value.length);
+    }
+
+    @Override
+    public EncodedAttachments attachments(int doc) throws IOException {
+        if (attachments == null || attachments.docID() > doc) {
+            attachments = reader.getBinaryDocValues(RowDocument.ATTACHMENTS);
+        }
+        if (attachments == null || !attachments.advanceExact(doc)) return EncodedAttachments.NONE;
+        BytesRef value = attachments.binaryValue();
+        return EncodedAttachments.trusted(value.bytes, value.offset, value.length);
     }
 
     @Override
@@ -77,7 +89,8 @@ final class SegmentRows implements PartRows {
         float[] vector = vector(doc);
         BytesRef key = key(doc);
         fields = binary(fields, RowDocument.FIELDS, doc);
-        if (hash(doc) != RowHash.of(key, vector, fields.binaryValue())) {
+        long plain = RowHash.of(key, vector, fields.binaryValue());
+        if (hash(doc) != RowHash.withAttachments(plain, attachments(doc))) {
             throw new CorruptIndexException(
                     "row " + RowKey.id(key) + " does not match its stored hash", reader.toString());
         }

@@ -70,6 +70,11 @@ public final class SegmentView implements ViewPart {
         return segment.tombstoneCount() > 0 || isOverriddenBy(frozen) || isOverriddenBy(active);
     }
 
+    @Override
+    public boolean mayHoldAttachments() {
+        return segment.mayHoldAttachments();
+    }
+
     /** Returns whether every row is live. */
     public boolean isAllLive() {
         return reader().getLiveDocs() == null && !mayHoldTombstones();

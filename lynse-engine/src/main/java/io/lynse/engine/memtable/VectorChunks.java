@@ -52,6 +52,13 @@ final class VectorChunks {
         return rows++;
     }
 
+    /** Appends a vector and returns its number. */
+    int add(float[] vector) {
+        MemorySegment chunk = chunkOfNextRow();
+        StoredElements.write(elements, vector, dimension, chunk, rows % rowsPerChunk * rowBytes);
+        return rows++;
+    }
+
     int rows() {
         return rows;
     }

@@ -41,6 +41,9 @@ public sealed interface ViewPart permits SegmentView, MemtableView {
     /** Returns false if no row has a tombstone, so that callers can skip the per-row check. */
     boolean mayHoldTombstones();
 
+    /** Returns false if no row has attachments, so that callers can skip the part. */
+    boolean mayHoldAttachments();
+
     /** Returns the storage type of the vector components. */
     ElementType elements();
 

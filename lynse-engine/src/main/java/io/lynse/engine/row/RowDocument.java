@@ -1,5 +1,7 @@
 package io.lynse.engine.row;
 
+import io.lynse.model.attachment.EncodedAttachments;
+
 import org.apache.lucene.document.BinaryDocValuesField;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.document.Field;
@@ -19,7 +21,8 @@ import org.apache.lucene.util.BytesRef;
  *
  * <p>A document has these fields: the {@link RowKey} as a term and a doc value, the row's fields
  * (LDBF1) as a binary doc value, the order stamp and {@link RowHash} as numeric doc values, and the
- * vector. Rows that have or had a tombstone also have {@link #DELETED}.
+ * vector. Rows that have or had a tombstone also have {@link #DELETED}, and rows with a sparse or
+ * named vector have {@link #ATTACHMENTS}.
  */
 public final class RowDocument {
 
@@ -36,6 +39,9 @@ public final class RowDocument {
      * sparse column but not the vectors, and the row stays readable.
      */
     public static final String DELETED = "deleted";
+
+    /** The row's {@link EncodedAttachments} as a binary doc value. Absent if the row has none. */
+    public static final String ATTACHMENTS = "attachments";
 
     private static final FieldType ID_TYPE = new FieldType();
 
@@ -105,6 +111,27 @@ public final class RowDocument {
         hash.setLongValue(RowHash.of(key, vector, fieldBytes));
         vectorField.setVectorValue(vector);
         return tombstoned ? deleted : live;
+    }
+
+    /** Returns the document for a row that may have attachments. See the other overload. */
+    public Document of(
+            BytesRef key,
+            byte[] encoded,
+            EncodedAttachments attachments,
+            long stampClock,
+            int stampPlace,
+            boolean tombstoned) {
+        Document plain = of(key, encoded, stampClock, stampPlace, tombstoned);
+        if (attachments.isEmpty()) return plain;
+        hash.setLongValue(RowHash.withAttachments(hash.numericValue().longValue(), attachments));
+        var document = new Document();
+        plain.forEach(document::add);
+        document.add(
+                new BinaryDocValuesField(
+                        ATTACHMENTS,
+                        new BytesRef(
+                                attachments.array(), attachments.offset(), attachments.length())));
+        return document;
     }
 
     public static Term term(BytesRef key) {

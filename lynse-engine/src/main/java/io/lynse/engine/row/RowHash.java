@@ -1,5 +1,7 @@
 package io.lynse.engine.row;
 
+import io.lynse.model.attachment.EncodedAttachments;
+
 import org.apache.lucene.util.BytesRef;
 
 import java.lang.invoke.MethodHandles;
@@ -7,10 +9,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A non-cryptographic 64-bit hash of a row's id, vector and fields, excluding its tombstone. It is
- * stored with the row so that a scrub can detect corruption, and members compare checksums built
- * from it. It is the same on every machine. The mixing step is fxhash with a final shift, and four
- * lanes keep the multiplier busy.
+ * A non-cryptographic 64-bit hash of a row's id, vector, fields and attachments, excluding its
+ * tombstone. It is stored with the row so that a scrub can detect corruption, and members compare
+ * checksums built from it. It is the same on every machine. The mixing step is fxhash with a final
+ * shift, and four lanes keep the multiplier busy.
  */
 public final class RowHash {
 
@@ -22,6 +24,17 @@ public final class RowHash {
 
     public static long of(BytesRef key, float[] vector, BytesRef fields) {
         return mix(mix(of(vector), bytes(key)), bytes(fields));
+    }
+
+    /**
+     * Adds a row's attachments to its hash. The hash of a row without attachments is unchanged.
+     *
+     * @param row the hash of the row's id, vector and fields
+     */
+    public static long withAttachments(long row, EncodedAttachments attachments) {
+        if (attachments.isEmpty()) return row;
+        var encoded = new BytesRef(attachments.array(), attachments.offset(), attachments.length());
+        return mix(row, bytes(encoded));
     }
 
     /**

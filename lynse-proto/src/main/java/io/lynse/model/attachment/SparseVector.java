@@ -13,7 +13,7 @@ public final class SparseVector {
     private final int[] indices;
     private final float[] values;
 
-    private SparseVector(int[] indices, float[] values) {
+    SparseVector(int[] indices, float[] values) {
         this.indices = indices;
         this.values = values;
     }

@@ -1,0 +1,251 @@
+package io.lynse.model.attachment;
+
+import io.lynse.model.ElementType;
+import io.lynse.model.Vectors;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.TreeMap;
+
+/**
+ * The attachments of one row in their stored form: a sequence of entries in the unsigned byte order
+ * of their names. A row without attachments has no bytes. Numbers are little-endian.
+ *
+ * <pre>
+ * byte size
+ *    0    1  type: 0 for the sparse vector, 1 for float32, 2 for float16
+ *    1    2  n, the length of the name; 0 for the sparse vector
+ *    3    4  p, the length of the payload
+ *    7    n  field name, UTF-8
+ *  7+n    p  payload: the components of a named vector; or all indices (uint32, ascending) and
+ *            then all values (float32) of the sparse vector
+ * </pre>
+ *
+ * Equal attachments have equal bytes, whatever the order in which they were added. A reader skips
+ * entries by their lengths, so it decodes only the attachment that it needs.
+ */
+public final class EncodedAttachments {
+
+    public static final EncodedAttachments NONE = new EncodedAttachments(new byte[0], 0, 0);
+
+    private static final byte SPARSE = 0;
+    private static final byte FLOAT32 = 1;
+    private static final byte FLOAT16 = 2;
+    private static final int HEADER_BYTES = 7;
+    private static final int NAME_BYTES_MAX = 0xFFFF;
+    private static final int COMPONENT_BYTES = Integer.BYTES + Float.BYTES;
+    private static final byte[] NO_NAME = new byte[0];
+
+    private final byte[] bytes;
+    private final int offset;
+    private final int length;
+
+    private EncodedAttachments(byte[] bytes, int offset, int length) {
+        this.bytes = bytes;
+        this.offset = offset;
+        this.length = length;
+    }
+
+    /** Wraps bytes that this class produced, without copying or validating them. */
+    public static EncodedAttachments trusted(byte[] bytes, int offset, int length) {
+        return length == 0 ? NONE : new EncodedAttachments(bytes, offset, length);
+    }
+
+    /** Returns whether the encoding can hold this field name. */
+    public static boolean isStorableName(String field) {
+        return !field.isEmpty() && utf8(field).length <= NAME_BYTES_MAX;
+    }
+
+    public boolean isEmpty() {
+        return length == 0;
+    }
+
+    /** Returns the backing array, which the caller must not modify. */
+    public byte[] array() {
+        return bytes;
+    }
+
+    /** Returns the position of the first byte in {@link #array}. */
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** Returns the same attachments in an array of their own. */
+    public EncodedAttachments copy() {
+        return isEmpty()
+                ? NONE
+                : trusted(Arrays.copyOfRange(bytes, offset, offset + length), 0, length);
+    }
+
+    /** Returns the sparse vector, which is empty if the row has none. */
+    public SparseVector sparse() {
+        if (isEmpty() || bytes[offset] != SPARSE) return SparseVector.EMPTY;
+        ByteBuffer payload = payload(offset);
+        var indices = new int[payload.remaining() / COMPONENT_BYTES];
+        var values = new float[indices.length];
+        payload.asIntBuffer().get(indices);
+        payload.asFloatBuffer().get(indices.length, values);
+        return new SparseVector(indices, values);
+    }
+
+    /**
+     * Returns the vector of a named field as a matrix of one row, or null if the row has none. The
+     * result shares this value's bytes.
+     */
+    public @Nullable Vectors named(String field) {
+        if (isEmpty()) return null;
+        byte[] name = utf8(field);
+        int entry = seek(name);
+        return hasName(entry, name) && bytes[entry] != SPARSE ? vector(entry) : null;
+    }
+
+    /** Decodes all attachments. */
+    public RowAttachments decode() {
+        if (isEmpty()) return RowAttachments.NONE;
+        var named = new TreeMap<String, float[]>();
+        for (int entry = offset; entry < offset + length; entry = next(entry)) {
+            if (bytes[entry] == SPARSE) continue;
+            named.put(
+                    new String(
+                            bytes, entry + HEADER_BYTES, nameLength(entry), StandardCharsets.UTF_8),
+                    vector(entry).row(0));
+        }
+        return new RowAttachments(sparse(), Collections.unmodifiableMap(named));
+    }
+
+    /** Returns a copy with another sparse vector. An empty vector removes the entry. */
+    public EncodedAttachments withSparse(SparseVector vector) {
+        ByteBuffer payload = allocate(vector.size() * COMPONENT_BYTES);
+        for (int i = 0; i < vector.size(); i++) payload.putInt((int) vector.index(i));
+        for (int i = 0; i < vector.size(); i++) payload.putFloat(vector.value(i));
+        return with(SPARSE, NO_NAME, payload.flip());
+    }
+
+    /**
+     * Returns a copy in which a named field has one row of {@code vectors}.
+     *
+     * @param field a name that passes {@link #isStorableName}
+     * @param stored the field's element type. Conversion to float16 rounds to nearest, with ties to
+     *     even.
+     */
+    public EncodedAttachments withNamed(
+            String field, Vectors vectors, int row, ElementType stored) {
+        if (!isStorableName(field)) {
+            throw new IllegalArgumentException(
+                    "a field name must have 1 to " + NAME_BYTES_MAX + " bytes");
+        }
+        byte type =
+                switch (stored) {
+                    case FLOAT32 -> FLOAT32;
+                    case FLOAT16 -> FLOAT16;
+                };
+        ByteBuffer payload =
+                vectors.encoding() == stored
+                        ? vectors.rowData(row)
+                        : encode(vectors.row(row), stored);
+        return with(type, utf8(field), payload);
+    }
+
+    /** Returns an upper bound for the number of bytes that a batch adds to its rows. */
+    public static long addedBytes(AttachmentBatch batch, ElementType stored) {
+        long headers = (long) batch.ids().size() * HEADER_BYTES;
+        return headers
+                + switch (batch) {
+                    case AttachmentBatch.Sparse sparse ->
+                            sparse.vectors().stream().mapToLong(SparseVector::size).sum()
+                                    * COMPONENT_BYTES;
+                    case AttachmentBatch.Named named ->
+                            (long) named.ids().size()
+                                    * (utf8(named.field()).length
+                                            + (long) named.vectors().dimension() * stored.bytes());
+                };
+    }
+
+    private static ByteBuffer encode(float[] vector, ElementType type) {
+        ByteBuffer encoded = allocate(vector.length * type.bytes());
+        for (float component : vector) {
+            switch (type) {
+                case FLOAT32 -> encoded.putFloat(component);
+                case FLOAT16 -> encoded.putShort(Float.floatToFloat16(component));
+            }
+        }
+        return encoded.flip();
+    }
+
+    /** Inserts or replaces an entry. An empty payload removes it. */
+    private EncodedAttachments with(byte type, byte[] name, ByteBuffer payload) {
+        int from = seek(name);
+        int to = hasName(from, name) ? next(from) : from;
+        int entryBytes =
+                payload.hasRemaining() ? HEADER_BYTES + name.length + payload.remaining() : 0;
+        ByteBuffer result = allocate(Math.addExact(length - (to - from), entryBytes));
+        result.put(bytes, offset, from - offset);
+        if (entryBytes > 0) {
+            result.put(type).putShort((short) name.length).putInt(payload.remaining());
+            result.put(name).put(payload);
+        }
+        result.put(bytes, to, offset + length - to);
+        return trusted(result.array(), 0, result.position());
+    }
+
+    /** Returns the position of the first entry whose name is not smaller, or the end. */
+    private int seek(byte[] name) {
+        int entry = offset;
+        while (entry < offset + length && compareName(entry, name) < 0) entry = next(entry);
+        return entry;
+    }
+
+    private boolean hasName(int entry, byte[] name) {
+        return entry < offset + length && compareName(entry, name) == 0;
+    }
+
+    private int compareName(int entry, byte[] name) {
+        int from = entry + HEADER_BYTES;
+        return Arrays.compareUnsigned(bytes, from, from + nameLength(entry), name, 0, name.length);
+    }
+
+    private Vectors vector(int entry) {
+        ElementType type = bytes[entry] == FLOAT16 ? ElementType.FLOAT16 : ElementType.FLOAT32;
+        ByteBuffer payload = payload(entry);
+        return new Vectors(1, payload.remaining() / type.bytes(), type, payload);
+    }
+
+    private ByteBuffer payload(int entry) {
+        int from = entry + HEADER_BYTES + nameLength(entry);
+        return ByteBuffer.wrap(bytes, from, next(entry) - from).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private int next(int entry) {
+        long payloadBytes = unsignedShort(entry + 3) | (long) unsignedShort(entry + 5) << 16;
+        long next = (long) entry + HEADER_BYTES + nameLength(entry) + payloadBytes;
+        if (next > offset + length) {
+            throw new IllegalStateException("corrupt attachments: an entry exceeds its row");
+        }
+        return (int) next;
+    }
+
+    private int nameLength(int entry) {
+        return unsignedShort(entry + 1);
+    }
+
+    private int unsignedShort(int position) {
+        return (bytes[position] & 0xFF) | (bytes[position + 1] & 0xFF) << 8;
+    }
+
+    private static ByteBuffer allocate(int size) {
+        return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    private static byte[] utf8(String name) {
+        return name.getBytes(StandardCharsets.UTF_8);
+    }
+}
