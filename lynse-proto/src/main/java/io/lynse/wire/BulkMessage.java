@@ -54,6 +54,11 @@ public final class BulkMessage {
         this(message, List.of());
     }
 
+    /** Returns this message with the fields of another message of the same type merged in. */
+    BulkMessage mergedWith(MessageLite additions) {
+        return new BulkMessage(head.toBuilder().mergeFrom(additions).build(), parts);
+    }
+
     /** Returns the serialized size in bytes. */
     public long size() {
         long size = head.getSerializedSize();

@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 
 import java.util.List;
@@ -12,14 +13,26 @@ import java.util.Map;
  *
  * @param indexParameters the configured index parameters of each collection; absent if the node
  *     does not report them
+ * @param vectorFields the named fields of each collection that has any, sorted by name
  */
 public record GroupCatalog(
         List<String> databases,
         List<CollectionInfo> collections,
-        Map<CollectionId, IndexParameters> indexParameters) {
+        Map<CollectionId, IndexParameters> indexParameters,
+        Map<CollectionId, List<VectorField>> vectorFields) {
+
+    /** Creates a catalog without named vector fields. */
+    public GroupCatalog(
+            List<String> databases,
+            List<CollectionInfo> collections,
+            Map<CollectionId, IndexParameters> indexParameters) {
+        this(databases, collections, indexParameters, Map.of());
+    }
+
     public GroupCatalog {
         databases = List.copyOf(databases);
         collections = List.copyOf(collections);
         indexParameters = Map.copyOf(indexParameters);
+        vectorFields = Map.copyOf(vectorFields);
     }
 }

@@ -5,14 +5,19 @@ import com.google.protobuf.MessageLite;
 
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
+import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.query.event.IngestEntries;
 import io.lynse.query.event.IngestPart;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.Compact;
@@ -30,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
+import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Map;
 
@@ -102,6 +108,60 @@ public final class OutgoingEntry {
             CollectionId collection, Ids ids, boolean deleted, RequestId request) {
         return new OutgoingEntry(
                 EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request));
+    }
+
+    /** Creates an entry that attaches sparse vectors. */
+    public static OutgoingEntry attachSparse(
+            CollectionId collection, AttachmentBatch.Sparse batch, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.ATTACH_VECTORS, EntryWire.attachSparse(collection, batch, request));
+    }
+
+    /**
+     * Creates an entry that attaches named vectors. The caller must have checked the batch against
+     * the field's definition.
+     *
+     * @param stored the element type of the field
+     */
+    public static OutgoingEntry attachNamed(
+            CollectionId collection,
+            AttachmentBatch.Named batch,
+            ElementType stored,
+            RequestId request) {
+        return new OutgoingEntry(
+                EntryType.ATTACH_VECTORS,
+                EntryWire.attachNamed(collection, batch, stored, request));
+    }
+
+    /** Creates an entry that deletes those of the given rows that match the filter. */
+    public static OutgoingEntry deleteMatching(
+            CollectionId collection, Ids ids, Condition where, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.DELETE_MATCHING,
+                EntryWire.deleteMatching(collection, ids, where, request));
+    }
+
+    /**
+     * Creates an entry that defines a named vector field.
+     *
+     * @param replaceIndex whether an existing field that differs only in its index gets this index
+     */
+    public static OutgoingEntry defineVectorField(
+            CollectionId collection, VectorField field, boolean replaceIndex, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.DEFINE_VECTOR_FIELD,
+                EntryWire.defineVectorField(collection, field, replaceIndex, request));
+    }
+
+    public static OutgoingEntry writeBlob(
+            CollectionId collection, String key, ByteBuffer content, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.WRITE_BLOB, EntryWire.writeBlob(collection, key, content, request));
+    }
+
+    public static OutgoingEntry deleteBlob(CollectionId collection, String key, RequestId request) {
+        return new OutgoingEntry(
+                EntryType.DELETE_BLOB, EntryWire.deleteBlob(collection, key, request));
     }
 
     /**

@@ -1,14 +1,12 @@
 package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.lynse.coordinator.status.NodeState;
-import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
@@ -23,10 +21,12 @@ import io.lynse.model.Query;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.IndexWire;
@@ -36,7 +36,6 @@ import io.lynse.wire.v1.BatchSearchReply;
 import io.lynse.wire.v1.BatchSearchRequest;
 import io.lynse.wire.v1.CheckpointReply;
 import io.lynse.wire.v1.CheckpointRequest;
-import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.CollectionState;
 import io.lynse.wire.v1.DescribeCollectionRequest;
 import io.lynse.wire.v1.GiveUpCopyReply;
@@ -53,7 +52,6 @@ import io.lynse.wire.v1.RestoreMemberReply;
 import io.lynse.wire.v1.RestoreMemberRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
-import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.UploadCheckpointRequest;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
@@ -91,27 +89,44 @@ public final class ShardClient {
      * Estimated fixed heap overhead per query, for the reply message, the decoded record and the
      * merged result.
      */
-    private static final long QUERY_BYTES = 512;
+    static final long QUERY_BYTES = 512;
 
     /** Number of copies of the hits that are on the heap during a search. */
-    private static final long HIT_COPIES = 3;
+    static final long HIT_COPIES = 3;
 
     /**
      * Estimated heap overhead per row read, excluding vector and fields: its id, its order stamp
      * and its position in the merged result.
      */
-    private static final long READ_ROW_BYTES = 256;
+    static final long READ_ROW_BYTES = 256;
 
     private final NodeAddress address;
     private final NodeTransports transports;
+    private final NodeCalls calls;
 
     ShardClient(NodeAddress address, NodeTransports transports) {
         this.address = address;
         this.transports = transports;
+        this.calls = new NodeCalls(address, transports);
     }
 
     public NodeAddress address() {
         return address;
+    }
+
+    /** Returns the client for text, sparse and named-field searches on this node. */
+    public SearchClient searches() {
+        return new SearchClient(calls);
+    }
+
+    /** Returns the client for pages and counts on this node. */
+    public PageClient pages() {
+        return new PageClient(calls);
+    }
+
+    /** Returns the client for blob reads on this node. */
+    public BlobClient blobs() {
+        return new BlobClient(calls);
     }
 
     /** Returns the transport that calls currently use. */
@@ -130,12 +145,20 @@ public final class ShardClient {
     /**
      * Appends one entry and waits until it is applied.
      *
-     * @return the number of rows removed if the entry is a compaction, otherwise 0
+     * @return the number of rows that a compaction removed, or of rows or blobs that an attach, a
+     *     delete by filter or a blob entry changed; otherwise 0
      * @throws LynseException if the entry was not appended, or with OutcomeUnknown if it may have
      *     been
      */
     public EntryOutcome<Long> append(GroupFence fence, OutgoingEntry entry, Deadline deadline) {
-        return write(fence, entry, deadline, reply -> reply.getCompacted().getRemoved());
+        return write(
+                fence,
+                entry,
+                deadline,
+                reply ->
+                        reply.hasChanged()
+                                ? reply.getChanged().getCount()
+                                : reply.getCompacted().getRemoved());
     }
 
     /**
@@ -152,7 +175,8 @@ public final class ShardClient {
                 deadline,
                 reply ->
                         reply.getClaimed().hasIds()
-                                ? Optional.of(decode(reply.getClaimed().getIds(), Wire::range))
+                                ? Optional.of(
+                                        calls.decode(reply.getClaimed().getIds(), Wire::range))
                                 : Optional.empty());
     }
 
@@ -162,11 +186,11 @@ public final class ShardClient {
             Deadline deadline,
             Function<WriteReply, T> result) {
         WriteReply reply =
-                call(
+                calls.call(
                         CallErrors.Kind.WRITE,
                         () -> {
                             BlockingClientCall<WriteChunk, WriteReply> call =
-                                    stubWithDeadline(deadline).write();
+                                    calls.stub(deadline).write();
                             var header =
                                     WriteHeader.newBuilder()
                                             .setFence(fence.toMessage())
@@ -207,9 +231,9 @@ public final class ShardClient {
                         .setVector(Wire.vector(query.vector()))
                         .build();
         SearchReply reply =
-                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).search(request));
+                calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).search(request));
         memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
-        Hits hits = decode(reply.getHits(), Wire::hits);
+        Hits hits = calls.decode(reply.getHits(), Wire::hits);
         return new GroupHits(List.of(hits), reply.getHoldsTextIds());
     }
 
@@ -240,22 +264,18 @@ public final class ShardClient {
                                 new BulkMessage.Part(
                                         BatchSearchRequest.VECTORS_FIELD_NUMBER, queries.data())));
         BatchSearchReply reply =
-                call(
+                calls.call(
                         CallErrors.Kind.READ,
                         () -> {
-                            BlockingClientCall<Chunk, Chunk> call =
-                                    stubWithDeadline(deadline).batchSearch();
-                            ChunkedUpload.send(
-                                    request,
-                                    call,
-                                    chunk -> Chunk.newBuilder().setData(chunk).build());
-                            ByteBuffer all = ChunkedDownload.readAll(call, memory);
+                            ByteBuffer all =
+                                    NodeCalls.exchange(
+                                            calls.stub(deadline).batchSearch(), request, memory);
                             memory.countHeap(
                                     queries.count() * QUERY_BYTES + HIT_COPIES * all.remaining());
                             return BatchSearchReply.parseFrom(all);
                         });
         List<Hits> results =
-                decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
+                calls.decode(reply.getResultsList(), all -> all.stream().map(Wire::hits).toList());
         return new GroupHits(results, reply.getHoldsTextIds());
     }
 
@@ -279,16 +299,16 @@ public final class ShardClient {
                         .setWithoutVectors(!withVectors)
                         .setWithoutFields(!withFields);
         Wire.select(request, selection);
-        return call(
+        return calls.call(
                 CallErrors.Kind.READ,
                 () -> {
                     Wire.ParsedRowsReply answer =
                             Wire.parseRowsReply(
                                     ChunkedDownload.readAll(
-                                            stubWithDeadline(deadline).readRows(request.build()),
+                                            calls.stub(deadline).readRows(request.build()),
                                             memory));
                     memory.countHeap(answer.head().getStampClocksCount() * READ_ROW_BYTES);
-                    return decode(answer, Wire::rows);
+                    return calls.decode(answer, Wire::rows);
                 });
     }
 
@@ -303,13 +323,13 @@ public final class ShardClient {
                         .setFence(fence.toMessage())
                         .setRequest(ByteString.copyFrom(query))
                         .build();
-        return call(
+        return calls.call(
                 CallErrors.Kind.READ,
                 () -> {
                     try {
                         ByteBuffer reply =
                                 ChunkedDownload.readAll(
-                                        stubWithDeadline(deadline).queryEvents(request),
+                                        calls.stub(deadline).queryEvents(request),
                                         RequestMemory.unbounded());
                         ByteBuffer response =
                                 BulkMessage.split(reply, QueryEventsReply.RESPONSE_FIELD_NUMBER)
@@ -333,10 +353,10 @@ public final class ShardClient {
                         .setCollectionId(collection.value())
                         .setWithFieldNames(withFieldNames)
                         .build();
-        return decode(
-                call(
+        return calls.decode(
+                calls.call(
                         CallErrors.Kind.READ,
-                        () -> stubWithDeadline(deadline).describeCollection(request)),
+                        () -> calls.stub(deadline).describeCollection(request)),
                 Wire::stats);
     }
 
@@ -350,36 +370,46 @@ public final class ShardClient {
                         .setWaitMillis(Math.toIntExact(wait.toMillis()))
                         .build();
         IndexReport report =
-                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).awaitIndex(request));
+                calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).awaitIndex(request));
         return new IndexProgress(report.getBuilding(), report.getFailed(), report.getState());
     }
 
     public GroupCatalog listCollections(GroupFence fence, Deadline deadline) {
         var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
         ListCollectionsReply reply =
-                call(
-                        CallErrors.Kind.READ,
-                        () -> stubWithDeadline(deadline).listCollections(request));
+                calls.call(
+                        CallErrors.Kind.READ, () -> calls.stub(deadline).listCollections(request));
         List<CollectionInfo> collections =
                 reply.getCollectionsList().stream()
-                        .map(state -> decode(state, Wire::stats).info())
+                        .map(state -> calls.decode(state, Wire::stats).info())
                         .toList();
         var parameters = new HashMap<CollectionId, IndexParameters>();
+        var vectorFields = new HashMap<CollectionId, List<VectorField>>();
         for (int i = 0; i < collections.size(); i++) {
             IndexMode mode = collections.get(i).indexMode();
             CollectionState state = reply.getCollections(i);
+            if (state.getVectorFieldsCount() > 0) {
+                vectorFields.put(
+                        collections.get(i).id(),
+                        calls.decode(
+                                state.getVectorFieldsList(),
+                                all -> all.stream().map(EntryWire::vectorField).toList()));
+            }
             if (mode == null || !state.hasIndexParameters()) continue;
             parameters.put(
                     collections.get(i).id(),
-                    decode(state.getIndexParameters(), given -> IndexWire.parameters(mode, given)));
+                    calls.decode(
+                            state.getIndexParameters(),
+                            given -> IndexWire.parameters(mode, given)));
         }
-        return new GroupCatalog(List.copyOf(reply.getDatabasesList()), collections, parameters);
+        return new GroupCatalog(
+                List.copyOf(reply.getDatabasesList()), collections, parameters, vectorFields);
     }
 
     public void checkpoint(GroupFence fence, ClusterImage image, Deadline deadline) {
         CheckpointRequest request = checkpointRequest(fence, image);
         CheckpointReply done =
-                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).checkpoint(request));
+                calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).checkpoint(request));
         log.atDebug()
                 .addKeyValue("node", address)
                 .addKeyValue("folded_lsn", done.getFoldedLsn())
@@ -424,9 +454,8 @@ public final class ShardClient {
                         .setFence(fence.toMessage())
                         .setReplaceRestorePoint(replace)
                         .build();
-        return call(
-                        CallErrors.Kind.READ,
-                        () -> stubWithDeadline(deadline).uploadCheckpoint(request))
+        return calls.call(
+                        CallErrors.Kind.READ, () -> calls.stub(deadline).uploadCheckpoint(request))
                 .getManifestKey();
     }
 
@@ -439,7 +468,7 @@ public final class ShardClient {
     public boolean handOver(GroupFence fence, boolean begin, Deadline deadline) {
         var request =
                 HandOverRequest.newBuilder().setFence(fence.toMessage()).setBegin(begin).build();
-        return call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).handOver(request))
+        return calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).handOver(request))
                 .getHandedOver();
     }
 
@@ -458,7 +487,7 @@ public final class ShardClient {
                         .setManifestKey(manifestKey)
                         .build();
         RestoreMemberReply reply =
-                call(CallErrors.Kind.READ, () -> stubWithDeadline(deadline).restoreMember(request));
+                calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).restoreMember(request));
         return reply.hasProgress()
                 ? Optional.of(RebuildProgress.of(reply.getProgress()))
                 : Optional.empty();
@@ -468,7 +497,7 @@ public final class ShardClient {
     public void markForRebuild(GroupFence fence, Deadline deadline) {
         var request = GiveUpCopyRequest.newBuilder().setFence(fence.toMessage()).build();
         GiveUpCopyReply _ =
-                call(CallErrors.Kind.WRITE, () -> stubWithDeadline(deadline).giveUpCopy(request));
+                calls.call(CallErrors.Kind.WRITE, () -> calls.stub(deadline).giveUpCopy(request));
     }
 
     /**
@@ -534,45 +563,6 @@ public final class ShardClient {
                     NodeState.WRONG_VERSION,
                     "the node's probe response is malformed: " + malformed.getMessage());
         }
-    }
-
-    private ShardGrpc.ShardBlockingV2Stub stubWithDeadline(Deadline deadline) {
-        return transports.stub(transports.current(), deadline);
-    }
-
-    private interface Call<T> {
-        T get() throws StatusException, InterruptedException, InvalidProtocolBufferException;
-    }
-
-    private <T> T call(CallErrors.Kind kind, Call<T> call) {
-        try {
-            return call.get();
-        } catch (StatusException | StatusRuntimeException failed) {
-            throw CallErrors.of(address, kind, failed);
-        } catch (InvalidProtocolBufferException malformed) {
-            throw malformedResponse(malformed);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new LynseException(
-                    new LynseError.OutcomeUnknown("this coordinator is stopping"), interrupted);
-        }
-    }
-
-    /**
-     * Decodes part of a response. Decoding is a pure function, so any failure means that the node
-     * sent malformed data.
-     */
-    private <M, T> T decode(M message, Function<M, T> decoder) {
-        try {
-            return decoder.apply(message);
-        } catch (RuntimeException malformed) {
-            throw malformedResponse(malformed);
-        }
-    }
-
-    private LynseException malformedResponse(Exception malformed) {
-        return new LynseException(
-                new LynseError.Internal(address + " sent a malformed response"), malformed);
     }
 
     /**

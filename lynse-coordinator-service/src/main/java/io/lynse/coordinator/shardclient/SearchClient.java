@@ -1,0 +1,150 @@
+package io.lynse.coordinator.shardclient;
+
+import com.google.protobuf.Parser;
+
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
+import io.lynse.wire.AttachedVectorWire;
+import io.lynse.wire.BulkMessage;
+import io.lynse.wire.TextWire;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.CorpusStatistics;
+import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchSparseRequest;
+import io.lynse.wire.v1.SearchVectorFieldRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Runs text, sparse and named-field searches on one member. The member must support {@link
+ * io.lynse.model.FormatLevel#ATTACHMENTS}. Calls block and fail like those of {@link ShardClient},
+ * and charge their response to the given memory.
+ */
+public final class SearchClient {
+
+    private final NodeCalls calls;
+
+    SearchClient(NodeCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Returns the BM25 statistics of the member's shard group. */
+    public TextStatistics textStatistics(
+            ReadFence fence,
+            CollectionId collection,
+            TextQuery query,
+            RequestMemory memory,
+            Deadline deadline) {
+        var request =
+                new BulkMessage(
+                        TextWire.request(collection, query).setFence(fence.toMessage()).build());
+        CorpusStatistics reply =
+                receive(
+                        () ->
+                                NodeCalls.exchange(
+                                        calls.stub(deadline).readTextStatistics(), request, memory),
+                        CorpusStatistics.parser(),
+                        memory);
+        return calls.decode(reply, TextWire::statistics);
+    }
+
+    /**
+     * Runs a BM25 search.
+     *
+     * @param global the statistics of all groups, or null to score with those of this group
+     */
+    public Hits searchText(
+            ReadFence fence,
+            CollectionId collection,
+            TextQuery query,
+            @Nullable TextStatistics global,
+            RequestMemory memory,
+            Deadline deadline) {
+        var message = TextWire.request(collection, query).setFence(fence.toMessage());
+        if (global != null) message.setStatistics(TextWire.statistics(global));
+        var request = new BulkMessage(message.build());
+        return hits(
+                receive(
+                        () ->
+                                NodeCalls.exchange(
+                                        calls.stub(deadline).searchText(), request, memory),
+                        SearchReply.parser(),
+                        memory));
+    }
+
+    public Hits searchSparse(
+            ReadFence fence,
+            CollectionId collection,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
+        var request =
+                new BulkMessage(
+                        SearchSparseRequest.newBuilder()
+                                .setFence(fence.toMessage())
+                                .setOptions(Wire.options(collection, options))
+                                .setVector(AttachedVectorWire.sparse(query))
+                                .build());
+        return hits(
+                receive(
+                        () ->
+                                NodeCalls.exchange(
+                                        calls.stub(deadline).searchSparse(), request, memory),
+                        SearchReply.parser(),
+                        memory));
+    }
+
+    /**
+     * Searches a named vector field.
+     *
+     * @param query its options must have the field's metric
+     */
+    public GroupHits searchVectorField(
+            ReadFence fence,
+            CollectionId collection,
+            String field,
+            Query query,
+            RequestMemory memory,
+            Deadline deadline) {
+        var request =
+                SearchVectorFieldRequest.newBuilder()
+                        .setFence(fence.toMessage())
+                        .setOptions(Wire.options(collection, query.options()))
+                        .setField(field)
+                        .setVector(Wire.vector(query.vector()))
+                        .build();
+        SearchReply reply =
+                receive(
+                        () ->
+                                ChunkedDownload.readAll(
+                                        calls.stub(deadline).searchVectorField(request), memory),
+                        SearchReply.parser(),
+                        memory);
+        return new GroupHits(List.of(hits(reply)), reply.getHoldsTextIds());
+    }
+
+    private <M> M receive(NodeCalls.Call<ByteBuffer> call, Parser<M> parser, RequestMemory memory) {
+        return calls.call(
+                CallErrors.Kind.READ,
+                () -> {
+                    ByteBuffer reply = call.get();
+                    memory.countHeap(
+                            ShardClient.QUERY_BYTES + ShardClient.HIT_COPIES * reply.remaining());
+                    return parser.parseFrom(reply);
+                });
+    }
+
+    private Hits hits(SearchReply reply) {
+        return calls.decode(reply.getHits(), Wire::hits);
+    }
+}

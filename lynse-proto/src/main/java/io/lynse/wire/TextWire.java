@@ -1,0 +1,58 @@
+package io.lynse.wire;
+
+import io.lynse.model.CollectionId;
+import io.lynse.model.Query;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
+import io.lynse.wire.v1.CorpusStatistics;
+import io.lynse.wire.v1.SearchTextRequest;
+
+import java.util.Map;
+
+/** Converts text queries and their statistics to and from protobuf messages. */
+public final class TextWire {
+
+    private TextWire() {}
+
+    /** Returns a request without a fence and without statistics. */
+    public static SearchTextRequest.Builder request(CollectionId collection, TextQuery query) {
+        var options = new Query.Options(query.k(), query.withFields(), 0).where(query.where());
+        return SearchTextRequest.newBuilder()
+                .setOptions(Wire.options(collection, options))
+                .setText(query.text())
+                .addAllFields(query.fields());
+    }
+
+    public static TextQuery query(SearchTextRequest request) {
+        Query.Options options = Wire.options(request.getOptions());
+        return new TextQuery(
+                request.getText(),
+                request.getFieldsList(),
+                options.k(),
+                options.withFields(),
+                options.where());
+    }
+
+    public static CorpusStatistics statistics(TextStatistics statistics) {
+        return CorpusStatistics.newBuilder()
+                .setDocuments(statistics.documents())
+                .setTokens(statistics.tokens())
+                .putAllDocumentFrequencies(statistics.documentFrequencies())
+                .build();
+    }
+
+    /**
+     * Decodes statistics.
+     *
+     * @throws IllegalArgumentException if a count is negative
+     */
+    public static TextStatistics statistics(CorpusStatistics message) {
+        Map<String, Long> frequencies = message.getDocumentFrequenciesMap();
+        if (message.getDocuments() < 0
+                || message.getTokens() < 0
+                || frequencies.values().stream().anyMatch(count -> count < 0)) {
+            throw new IllegalArgumentException("text statistics must not be negative");
+        }
+        return new TextStatistics(message.getDocuments(), message.getTokens(), frequencies);
+    }
+}
