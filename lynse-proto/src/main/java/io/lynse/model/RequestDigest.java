@@ -1,11 +1,15 @@
 package io.lynse.model;
 
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.SparseVector;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 
 /**
  * Computes a digest of a write request's content: 64 bits of a SHA-256 hash, never 0. Two requests
@@ -35,6 +39,24 @@ public final class RequestDigest {
     /** Returns the digest of a request that sets or removes tombstones. */
     public static long of(Ids ids, boolean deleted) {
         return new RequestDigest().text(deleted ? "DELETE" : "RESTORE").ids(ids).result();
+    }
+
+    /** Returns the digest of a request that attaches sparse or named vectors. */
+    public static long of(AttachmentBatch batch) {
+        var digest = new RequestDigest();
+        switch (batch) {
+            case AttachmentBatch.Sparse(_, List<SparseVector> vectors) -> {
+                digest.text("SPARSE").number(vectors.size());
+                vectors.forEach(digest::sparse);
+            }
+            case AttachmentBatch.Named(_, String field, Vectors vectors) ->
+                    digest.text("NAMED")
+                            .text(field)
+                            .text(vectors.encoding().text())
+                            .number(vectors.dimension())
+                            .bytes(vectors.data().duplicate());
+        }
+        return digest.ids(batch.ids()).result();
     }
 
     /**
@@ -74,6 +96,15 @@ public final class RequestDigest {
             }
         }
         return this;
+    }
+
+    private void sparse(SparseVector vector) {
+        number(vector.size());
+        for (int i = 0; i < vector.size(); i++) {
+            number(
+                    vector.index(i) << Integer.SIZE
+                            | Integer.toUnsignedLong(Float.floatToIntBits(vector.value(i))));
+        }
     }
 
     private RequestDigest text(String text) {

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
+import com.google.protobuf.ByteString;
+
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionInfo;
@@ -15,19 +17,34 @@ import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowCursor;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
 import io.lynse.wire.v1.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /** A collection of a {@link FakeShard}. Rows are kept in a map, and searches scan it. */
 final class FakeCollection {
@@ -36,6 +53,14 @@ final class FakeCollection {
             float[] vector, @Nullable Fields fields, OrderStamp stamp, boolean deleted) {}
 
     private final Map<RowId, Row> rows = new LinkedHashMap<>();
+    private final Map<RowId, SparseVector> sparse = new HashMap<>();
+    private final Map<RowId, Map<String, float[]>> named = new HashMap<>();
+    final SortedMap<String, VectorField> vectorFields = new TreeMap<>();
+    final NavigableMap<String, ByteString> blobs =
+            new TreeMap<>(
+                    Comparator.comparing(
+                            ByteString::copyFromUtf8,
+                            ByteString.unsignedLexicographicalComparator()));
     CollectionInfo info;
     IndexParameters parameters = IndexParameters.getDefaultInstance();
     private long totalRowsInserted;
@@ -85,26 +110,165 @@ final class FakeCollection {
     long compact() {
         long before = rows.size();
         rows.values().removeIf(Row::deleted);
+        sparse.keySet().retainAll(rows.keySet());
+        named.keySet().retainAll(rows.keySet());
         return before - rows.size();
     }
 
     Hits search(float[] query, Query.Options options) {
         Metric metric = Objects.requireNonNullElse(options.metric(), info.metric());
+        return best(options.withMetric(metric), id -> score(metric, query, row(id).vector()));
+    }
+
+    Hits searchVectorField(String field, float[] query, Query.Options options) {
+        Metric metric =
+                Objects.requireNonNull(options.metric(), "a coordinator always sends the metric");
+        return best(
+                options,
+                id -> {
+                    float[] vector = named.getOrDefault(id, Map.of()).get(field);
+                    return vector == null ? Double.NaN : score(metric, query, vector);
+                });
+    }
+
+    Hits searchSparse(SparseVector query, Query.Options options) {
+        return best(
+                options.withMetric(Metric.IP),
+                id -> {
+                    SparseVector vector = sparse.getOrDefault(id, SparseVector.EMPTY);
+                    float sum = 0;
+                    for (int i = 0; i < query.size(); i++) {
+                        for (int j = 0; j < vector.size(); j++) {
+                            if (query.index(i) == vector.index(j))
+                                sum += query.value(i) * vector.value(j);
+                        }
+                    }
+                    return sum == 0 ? Double.NaN : sum;
+                });
+    }
+
+    TextStatistics textStatistics(TextQuery query) {
+        return FakeBm25.statistics(
+                query,
+                select(new RowScope(query.where(), RowScope.Tombstones.EXCLUDE)).stream()
+                        .map(id -> FakeBm25.document(query, row(id).fields()))
+                        .toList());
+    }
+
+    Hits searchText(TextQuery query, TextStatistics statistics) {
+        var options =
+                new Query.Options(query.k(), query.withFields(), 0)
+                        .where(query.where())
+                        .withMetric(Metric.IP);
+        return best(
+                options,
+                id -> {
+                    double score =
+                            FakeBm25.score(
+                                    query, statistics, FakeBm25.document(query, row(id).fields()));
+                    return score > 0 ? score : Double.NaN;
+                });
+    }
+
+    void attach(AttachmentBatch batch) {
+        List<RowId> ids = batch.ids().toList();
+        for (RowId id : ids) {
+            if (!rows.containsKey(id)) {
+                throw new LynseException(
+                        LynseError.invalid("ids", "external id " + id + " does not exist"));
+            }
+            if (batch instanceof AttachmentBatch.Named(_, String field, _)
+                    && named.getOrDefault(id, Map.of()).containsKey(field)) {
+                throw new LynseException(
+                        LynseError.invalid(
+                                "ids", "id " + id + " already has a vector in field " + field));
+            }
+        }
+        for (int row = 0; row < ids.size(); row++) {
+            switch (batch) {
+                case AttachmentBatch.Sparse(_, var vectors) ->
+                        sparse.put(ids.get(row), vectors.get(row));
+                case AttachmentBatch.Named(_, String field, Vectors vectors) ->
+                        named.computeIfAbsent(ids.get(row), _ -> new TreeMap<>())
+                                .put(field, vectors.row(row));
+            }
+        }
+    }
+
+    void defineVectorField(VectorField field, boolean replaceIndex) {
+        VectorField old = vectorFields.getOrDefault(field.name(), field);
+        if (!field.equals(
+                replaceIndex ? old.withIndex(field.indexMode(), field.parameters()) : old)) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "field_name",
+                            "vector field '"
+                                    + field.name()
+                                    + "' already exists with other settings"));
+        }
+        vectorFields.put(field.name(), field);
+    }
+
+    long deleteMatching(Ids ids, Condition where) {
+        List<RowId> matching =
+                select(new RowScope(where, RowScope.Tombstones.EXCLUDE)).stream()
+                        .filter(ids.toList()::contains)
+                        .toList();
+        setTombstones(Ids.of(matching), true);
+        return matching.size();
+    }
+
+    RowPage readPage(PageRequest request) {
+        RowCursor after = request.after();
+        List<RowId> rest =
+                select(request.scope()).stream()
+                        .filter(id -> after == null || cursor(id).compareTo(after) > 0)
+                        .toList();
+        List<RowId> page = rest.stream().limit(request.limit()).toList();
+        return new RowPage(
+                read(
+                        new RowSelection.ById(Ids.of(page)),
+                        request.withVectors(),
+                        request.withFields()),
+                request.withAttachments()
+                        ? page.stream()
+                                .map(
+                                        id ->
+                                                new RowAttachments(
+                                                        sparse.getOrDefault(id, SparseVector.EMPTY),
+                                                        named.getOrDefault(id, Map.of())))
+                                .toList()
+                        : List.of(),
+                rest.size() > page.size());
+    }
+
+    /** Returns the ids of a set of rows, in insertion order. */
+    List<RowId> select(RowScope scope) {
+        return rows.keySet().stream()
+                .filter(
+                        id ->
+                                switch (scope.tombstones()) {
+                                    case INCLUDE -> true;
+                                    case EXCLUDE -> !row(id).deleted();
+                                    case ONLY -> row(id).deleted();
+                                })
+                .filter(id -> scope.where() == null || hasField(id, scope.where()))
+                .sorted(Comparator.comparing(this::cursor))
+                .toList();
+    }
+
+    private RowCursor cursor(RowId id) {
+        return new RowCursor(row(id).stamp(), id);
+    }
+
+    /** Returns the best live rows. A row whose score is NaN is not a hit. */
+    private Hits best(Query.Options options, ToDoubleFunction<RowId> scorer) {
+        Metric metric = Objects.requireNonNull(options.metric());
         record Scored(RowId id, Row row, float score) {}
         List<Scored> best =
-                rows.entrySet().stream()
-                        .filter(
-                                entry ->
-                                        !entry.getValue().deleted()
-                                                && (options.where() == null
-                                                        || hasField(
-                                                                entry.getKey(), options.where())))
-                        .map(
-                                entry ->
-                                        new Scored(
-                                                entry.getKey(),
-                                                entry.getValue(),
-                                                score(metric, query, entry.getValue().vector())))
+                select(new RowScope(options.where(), RowScope.Tombstones.EXCLUDE)).stream()
+                        .map(id -> new Scored(id, row(id), (float) scorer.applyAsDouble(id)))
+                        .filter(hit -> !Float.isNaN(hit.score()))
                         .sorted(
                                 ((Comparator<Scored>)
                                                 (a, b) ->

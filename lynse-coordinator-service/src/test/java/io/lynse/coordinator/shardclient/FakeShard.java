@@ -2,6 +2,7 @@ package io.lynse.coordinator.shardclient;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -17,8 +18,12 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.DataIntegrity;
+import io.lynse.wire.BulkMessage;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.AwaitIndexRequest;
 import io.lynse.wire.v1.BatchSearchReply;
@@ -27,17 +32,25 @@ import io.lynse.wire.v1.CheckpointReply;
 import io.lynse.wire.v1.CheckpointRequest;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.CollectionState;
+import io.lynse.wire.v1.CountRowsReply;
+import io.lynse.wire.v1.CountRowsRequest;
 import io.lynse.wire.v1.DescribeCollectionRequest;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.IndexParameters;
 import io.lynse.wire.v1.IndexReport;
+import io.lynse.wire.v1.ListBlobKeysRequest;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
+import io.lynse.wire.v1.ReadBlobRequest;
+import io.lynse.wire.v1.ReadPageRequest;
 import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
+import io.lynse.wire.v1.SearchSparseRequest;
+import io.lynse.wire.v1.SearchTextRequest;
+import io.lynse.wire.v1.SearchVectorFieldRequest;
 import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.WriteChunk;
 import io.lynse.wire.v1.WriteHeader;
@@ -47,9 +60,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -76,6 +91,8 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     private @Nullable Server server;
     private Fault fault = Fault.NONE;
     private final FakeMembership membership;
+    private final FakeReads reads;
+    private int formatLevel = FormatLevel.ATTACHMENTS;
     private long largestCollection;
     private DataIntegrity dataIntegrity = DataIntegrity.INTACT;
     private IndexReport index = IndexReport.getDefaultInstance();
@@ -90,6 +107,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
     public FakeShard(String uri, String nodeId) {
         this.uri = uri;
         this.membership = new FakeMembership(uri, nodeId);
+        this.reads = new FakeReads(membership, store);
         start();
     }
 
@@ -167,6 +185,19 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
         largestCollection = id;
     }
 
+    /** Sets the format level that probes report. */
+    public synchronized void reportFormatLevel(int level) {
+        formatLevel = level;
+    }
+
+    public synchronized List<VectorField> vectorFields(CollectionId id) {
+        return List.copyOf(store.collection(id.value()).vectorFields.values());
+    }
+
+    public synchronized List<String> blobKeys(CollectionId id) {
+        return List.copyOf(store.collection(id.value()).blobs.keySet());
+    }
+
     public synchronized void injectFault(Fault next) {
         fault = next;
     }
@@ -218,6 +249,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                                 .setCommittedLsn(store.lsn())
                                 .setLargestStamp(store.largestStamp())
                                 .setLargestCollectionId(largestCollection)
+                                .setFormatLevel(formatLevel)
                                 .setCopy(dataIntegrity.text())
                                 .build());
     }
@@ -298,50 +330,27 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
 
     @Override
     public StreamObserver<Chunk> batchSearch(StreamObserver<Chunk> reply) {
-        return new StreamObserver<>() {
-            private ByteString body = ByteString.EMPTY;
-
-            @Override
-            public void onNext(Chunk chunk) {
-                body = body.concat(chunk.getData());
-            }
-
-            @Override
-            public void onError(Throwable cancelled) {}
-
-            @Override
-            public void onCompleted() {
-                if (!hangs()) {
-                    respond(
-                            reply,
-                            () -> Chunk.newBuilder().setData(batch(body).toByteString()).build());
-                }
-            }
-        };
+        return exchange(
+                reply, BatchSearchRequest.parser(), request -> new BulkMessage(batch(request)));
     }
 
-    private synchronized BatchSearchReply batch(ByteString body) {
-        try {
-            var request = BatchSearchRequest.parseFrom(body);
-            membership.check(request.getFence());
-            FakeCollection collection = store.collection(request.getOptions().getCollectionId());
-            var queries =
-                    new Vectors(
-                            request.getQueries(),
-                            request.getDimension(),
-                            ElementType.FLOAT32,
-                            request.getVectors().asReadOnlyByteBuffer());
-            var out = BatchSearchReply.newBuilder().setHoldsTextIds(collection.holdsTextIds());
-            for (int query = 0; query < queries.count(); query++) {
-                out.addResults(
-                        Wire.hits(
-                                collection.search(
-                                        queries.row(query), Wire.options(request.getOptions()))));
-            }
-            return out.build();
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new LynseException(new LynseError.Internal("malformed request"), malformed);
+    private synchronized BatchSearchReply batch(BatchSearchRequest request) {
+        membership.check(request.getFence());
+        FakeCollection collection = store.collection(request.getOptions().getCollectionId());
+        var queries =
+                new Vectors(
+                        request.getQueries(),
+                        request.getDimension(),
+                        ElementType.FLOAT32,
+                        request.getVectors().asReadOnlyByteBuffer());
+        var out = BatchSearchReply.newBuilder().setHoldsTextIds(collection.holdsTextIds());
+        for (int query = 0; query < queries.count(); query++) {
+            out.addResults(
+                    Wire.hits(
+                            collection.search(
+                                    queries.row(query), Wire.options(request.getOptions()))));
         }
+        return out.build();
     }
 
     @Override
@@ -403,15 +412,7 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                     return ListCollectionsReply.newBuilder()
                             .addAllDatabases(store.databases())
                             .addAllCollections(
-                                    store.collections().stream()
-                                            .map(
-                                                    collection ->
-                                                            Wire.state(collection.stats())
-                                                                    .toBuilder()
-                                                                    .setIndexParameters(
-                                                                            collection.parameters)
-                                                                    .build())
-                                            .toList())
+                                    store.collections().stream().map(FakeShard::listed).toList())
                             .build();
                 });
     }
@@ -424,6 +425,96 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                 () -> {
                     membership.check(request.getFence());
                     return CheckpointReply.newBuilder().setFoldedLsn(store.lsn()).build();
+                });
+    }
+
+    @Override
+    public StreamObserver<Chunk> readTextStatistics(StreamObserver<Chunk> reply) {
+        return exchange(reply, SearchTextRequest.parser(), reads::textStatistics);
+    }
+
+    @Override
+    public StreamObserver<Chunk> searchText(StreamObserver<Chunk> reply) {
+        return exchange(reply, SearchTextRequest.parser(), reads::searchText);
+    }
+
+    @Override
+    public StreamObserver<Chunk> searchSparse(StreamObserver<Chunk> reply) {
+        return exchange(reply, SearchSparseRequest.parser(), reads::searchSparse);
+    }
+
+    @Override
+    public void searchVectorField(SearchVectorFieldRequest request, StreamObserver<Chunk> reply) {
+        respondInOneChunk(reply, () -> reads.searchVectorField(request));
+    }
+
+    @Override
+    public void readPage(ReadPageRequest request, StreamObserver<Chunk> reply) {
+        respondInOneChunk(reply, () -> reads.readPage(request));
+    }
+
+    @Override
+    public void readBlob(ReadBlobRequest request, StreamObserver<Chunk> reply) {
+        respondInOneChunk(reply, () -> reads.readBlob(request));
+    }
+
+    @Override
+    public void listBlobKeys(ListBlobKeysRequest request, StreamObserver<Chunk> reply) {
+        respondInOneChunk(reply, () -> reads.listBlobKeys(request));
+    }
+
+    @Override
+    public synchronized void countRows(
+            CountRowsRequest request, StreamObserver<CountRowsReply> reply) {
+        if (!hangs()) respond(reply, () -> reads.countRows(request));
+    }
+
+    private static CollectionState listed(FakeCollection collection) {
+        return Wire.state(collection.stats()).toBuilder()
+                .setIndexParameters(collection.parameters)
+                .addAllVectorFields(
+                        collection.vectorFields.values().stream()
+                                .map(EntryWire::vectorField)
+                                .toList())
+                .build();
+    }
+
+    /** Collects a chunked request, and responds to it. */
+    private <Q> StreamObserver<Chunk> exchange(
+            StreamObserver<Chunk> reply, Parser<Q> parser, Function<Q, BulkMessage> handler) {
+        return new StreamObserver<>() {
+            private ByteString body = ByteString.EMPTY;
+
+            @Override
+            public void onNext(Chunk chunk) {
+                body = body.concat(chunk.getData());
+            }
+
+            @Override
+            public void onError(Throwable cancelled) {}
+
+            @Override
+            public void onCompleted() {
+                try {
+                    Q request = parser.parseFrom(body);
+                    respondInOneChunk(reply, () -> handler.apply(request));
+                } catch (InvalidProtocolBufferException malformed) {
+                    reply.onError(GrpcErrors.toGrpc(new LynseError.Internal("malformed request")));
+                }
+            }
+        };
+    }
+
+    private synchronized void respondInOneChunk(
+            StreamObserver<Chunk> reply, Supplier<BulkMessage> work) {
+        if (hangs()) return;
+        respond(
+                reply,
+                () -> {
+                    BulkMessage message = work.get();
+                    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(message.size()));
+                    message.writeTo(bytes);
+                    return Chunk.newBuilder().setData(ByteString.copyFrom(bytes.flip())).build();
                 });
     }
 

@@ -8,20 +8,28 @@ import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.index.IndexMode;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
+import io.lynse.wire.v1.AttachVectors;
 import io.lynse.wire.v1.ClaimKey;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
+import io.lynse.wire.v1.DefineVectorField;
+import io.lynse.wire.v1.DeleteBlob;
+import io.lynse.wire.v1.DeleteMatching;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
 import io.lynse.wire.v1.KeyClaimed;
 import io.lynse.wire.v1.MarkRows;
+import io.lynse.wire.v1.RowsChanged;
 import io.lynse.wire.v1.RowsCompacted;
 import io.lynse.wire.v1.UpdateCollection;
+import io.lynse.wire.v1.WriteBlob;
 import io.lynse.wire.v1.WriteReply;
 import io.lynse.wire.v1.WriteRows;
 
@@ -135,6 +143,13 @@ final class FakeStore {
                     new Request(
                             ClaimKey.parseFrom(body).getWriteId(),
                             ClaimKey.parseFrom(body).getRequestDigest());
+            case ATTACH_VECTORS ->
+                    new Request(
+                            AttachVectors.parseFrom(body).getWriteId(),
+                            AttachVectors.parseFrom(body).getRequestDigest());
+            case DELETE_MATCHING -> new Request(DeleteMatching.parseFrom(body).getWriteId(), 0);
+            case WRITE_BLOB -> new Request(WriteBlob.parseFrom(body).getWriteId(), 0);
+            case DELETE_BLOB -> new Request(DeleteBlob.parseFrom(body).getWriteId(), 0);
             default -> new Request(ByteString.EMPTY, 0);
         };
     }
@@ -189,8 +204,43 @@ final class FakeStore {
                                     .setRemoved(
                                             collection(Compact.parseFrom(body).getCollectionId())
                                                     .compact()));
+            case ATTACH_VECTORS -> {
+                EntryWire.AttachEntry attach = EntryWire.parseAttach(body.asReadOnlyByteBuffer());
+                collection(attach.head().getCollectionId()).attach(attach.batch());
+                out.setChanged(changed(attach.batch().ids().size()));
+            }
+            case DELETE_MATCHING -> {
+                var delete = DeleteMatching.parseFrom(body);
+                out.setChanged(
+                        changed(
+                                collection(delete.getCollectionId())
+                                        .deleteMatching(
+                                                Wire.ids(delete.getIds()),
+                                                new Condition(delete.getWhere()))));
+            }
+            case DEFINE_VECTOR_FIELD -> {
+                var define = DefineVectorField.parseFrom(body);
+                collection(define.getCollectionId())
+                        .defineVectorField(
+                                EntryWire.vectorField(define.getField()), define.getReplaceIndex());
+            }
+            case WRITE_BLOB -> {
+                var write = WriteBlob.parseFrom(body);
+                collection(write.getCollectionId()).blobs.put(write.getKey(), write.getContent());
+                out.setChanged(changed(1));
+            }
+            case DELETE_BLOB -> {
+                var delete = DeleteBlob.parseFrom(body);
+                boolean existed =
+                        collection(delete.getCollectionId()).blobs.remove(delete.getKey()) != null;
+                out.setChanged(changed(existed ? 1 : 0));
+            }
             default -> throw new LynseException(new LynseError.Internal("entry type " + type));
         }
+    }
+
+    private static RowsChanged changed(long count) {
+        return RowsChanged.newBuilder().setCount(count).build();
     }
 
     private void create(CreateCollection create) {

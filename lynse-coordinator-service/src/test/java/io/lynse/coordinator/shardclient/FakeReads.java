@@ -1,0 +1,123 @@
+package io.lynse.coordinator.shardclient;
+
+import com.google.protobuf.ByteString;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Hits;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
+import io.lynse.wire.AttachedVectorWire;
+import io.lynse.wire.BulkMessage;
+import io.lynse.wire.PageWire;
+import io.lynse.wire.TextWire;
+import io.lynse.wire.Wire;
+import io.lynse.wire.v1.CountRowsReply;
+import io.lynse.wire.v1.CountRowsRequest;
+import io.lynse.wire.v1.ListBlobKeysReply;
+import io.lynse.wire.v1.ListBlobKeysRequest;
+import io.lynse.wire.v1.ReadBlobReply;
+import io.lynse.wire.v1.ReadBlobRequest;
+import io.lynse.wire.v1.ReadFence;
+import io.lynse.wire.v1.ReadPageRequest;
+import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchSparseRequest;
+import io.lynse.wire.v1.SearchTextRequest;
+import io.lynse.wire.v1.SearchVectorFieldRequest;
+
+/** Builds the replies of a {@link FakeShard} to the reads of format level 2. */
+record FakeReads(FakeMembership membership, FakeStore store) {
+
+    BulkMessage textStatistics(SearchTextRequest request) {
+        FakeCollection collection =
+                collection(request.getFence(), request.getOptions().getCollectionId());
+        return new BulkMessage(
+                TextWire.statistics(collection.textStatistics(TextWire.query(request))));
+    }
+
+    BulkMessage searchText(SearchTextRequest request) {
+        FakeCollection collection =
+                collection(request.getFence(), request.getOptions().getCollectionId());
+        TextQuery query = TextWire.query(request);
+        TextStatistics statistics =
+                request.hasStatistics()
+                        ? TextWire.statistics(request.getStatistics())
+                        : collection.textStatistics(query);
+        return reply(collection, collection.searchText(query, statistics));
+    }
+
+    BulkMessage searchSparse(SearchSparseRequest request) {
+        FakeCollection collection =
+                collection(request.getFence(), request.getOptions().getCollectionId());
+        return reply(
+                collection,
+                collection.searchSparse(
+                        AttachedVectorWire.sparse(request.getVector()),
+                        Wire.options(request.getOptions())));
+    }
+
+    BulkMessage searchVectorField(SearchVectorFieldRequest request) {
+        FakeCollection collection =
+                collection(request.getFence(), request.getOptions().getCollectionId());
+        return reply(
+                collection,
+                collection.searchVectorField(
+                        request.getField(),
+                        Wire.vector(request.getVector()),
+                        Wire.options(request.getOptions())));
+    }
+
+    BulkMessage readPage(ReadPageRequest request) {
+        return PageWire.reply(
+                collection(request.getFence(), request.getCollectionId())
+                        .readPage(PageWire.request(request)));
+    }
+
+    CountRowsReply countRows(CountRowsRequest request) {
+        FakeCollection collection = collection(request.getFence(), request.getCollectionId());
+        return CountRowsReply.newBuilder()
+                .setCount(collection.select(PageWire.scope(request.getRows())).size())
+                .build();
+    }
+
+    BulkMessage readBlob(ReadBlobRequest request) {
+        ByteString blob =
+                collection(request.getFence(), request.getCollectionId())
+                        .blobs
+                        .get(request.getKey());
+        if (blob == null || blob.isEmpty())
+            return new BulkMessage(ReadBlobReply.getDefaultInstance());
+        if (request.getOffset() > blob.size()) {
+            throw new LynseException(LynseError.invalid("offset", "offset lies beyond the end"));
+        }
+        ByteString rest = blob.substring((int) request.getOffset());
+        return new BulkMessage(
+                ReadBlobReply.newBuilder()
+                        .setFound(true)
+                        .setContent(
+                                rest.substring(0, (int) Math.min(rest.size(), request.getLength())))
+                        .build());
+    }
+
+    BulkMessage listBlobKeys(ListBlobKeysRequest request) {
+        var blobs = collection(request.getFence(), request.getCollectionId()).blobs;
+        var rest = request.hasAfter() ? blobs.tailMap(request.getAfter(), false) : blobs;
+        return new BulkMessage(
+                ListBlobKeysReply.newBuilder()
+                        .addAllKeys(rest.keySet().stream().limit(request.getLimit()).toList())
+                        .build());
+    }
+
+    private FakeCollection collection(ReadFence fence, long id) {
+        membership.check(fence);
+        return store.collection(id);
+    }
+
+    private static BulkMessage reply(FakeCollection collection, Hits hits) {
+        return new BulkMessage(
+                SearchReply.newBuilder()
+                        .setHits(Wire.hits(hits))
+                        .setHoldsTextIds(collection.holdsTextIds())
+                        .build());
+    }
+}
