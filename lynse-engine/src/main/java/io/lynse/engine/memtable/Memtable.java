@@ -114,6 +114,7 @@ public final class Memtable {
     private final SlotMap map = new SlotMap();
     private final VectorChunks chunks;
     private final MemtableNorms norms = new MemtableNorms();
+    private final MemtableIndexes indexes = new MemtableIndexes();
     private final LongAdder scanned = new LongAdder();
     private final AtomicInteger refCount = new AtomicInteger();
     private Slots slots = Slots.of(INITIAL_CAPACITY);
@@ -292,6 +293,10 @@ public final class Memtable {
 
     MemtableNorms norms() {
         return norms;
+    }
+
+    MemtableIndexes indexes() {
+        return indexes;
     }
 
     void scanned(long rows) {

@@ -80,6 +80,11 @@ public final class MemtableView implements ViewPart {
         return memtable.table().norms().largest(memtable, dimension);
     }
 
+    /** Returns the derived indexes that all views of this memtable share. */
+    public MemtableIndexes indexes() {
+        return memtable.table().indexes();
+    }
+
     private RowState state(int row) {
         int slot = memtable.owner(row);
         int version = memtable.currentVersion(slot);

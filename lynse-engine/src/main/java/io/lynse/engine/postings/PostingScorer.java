@@ -1,0 +1,163 @@
+package io.lynse.engine.postings;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Scores the rows of inverted indexes. A row's score is the float64 sum of its term scores in the
+ * order of the query terms, rounded once to float32. It is therefore independent of the other rows
+ * in the index, and of pruning.
+ *
+ * <p>Rows are scored in windows, so the accumulators are small and are reused. Pruning follows
+ * MaxScore (Turtle and Flood, 1995). If the last terms together cannot lift a row into the result,
+ * their postings are not traversed. They are only probed for rows that the first terms have found.
+ *
+ * <p>Not thread-safe.
+ */
+public final class PostingScorer {
+    /**
+     * A query term that the index contains.
+     *
+     * @param number the term's number in the index
+     * @param scoreMax an upper bound for the term's score. It must be infinite for all terms if any
+     *     score can be negative.
+     */
+    public record Term(int number, double weight, double scoreMax) {}
+
+    /** Computes the score of one posting. */
+    public interface Formula {
+        double score(double weight, int row, float value);
+    }
+
+    private static final int WINDOW_ROWS = 1024;
+
+    /** The heap size of a scorer. */
+    public static final long BYTES = WINDOW_ROWS * (Double.BYTES + 1L);
+
+    /** Covers the rounding of a score to float32, so that pruning never removes a tie. */
+    private static final double SLACK = 1 - 1e-6;
+
+    private final double[] sums = new double[WINDOW_ROWS];
+    private final long[] touched = new long[WINDOW_ROWS / Long.SIZE];
+    private final WorkTimer timer;
+
+    public PostingScorer(WorkTimer timer) {
+        this.timer = timer;
+    }
+
+    /** Rounds a sum to a finite score, because JSON cannot represent infinity. */
+    public static float round(double sum) {
+        return Math.clamp((float) sum, -Float.MAX_VALUE, Float.MAX_VALUE);
+    }
+
+    /**
+     * Offers rows to the ranking in ascending order. Pruning works best if heavy terms come first.
+     */
+    public void score(InvertedIndex index, List<Term> terms, Formula formula, PartRanking ranking)
+            throws IOException {
+        new Traversal(index, terms, formula, ranking).run();
+    }
+
+    private final class Traversal {
+        private final InvertedIndex index;
+        private final Formula formula;
+        private final PartRanking ranking;
+        private final int[] positions;
+        private final int[] ends;
+        private final double[] weights;
+        // The most that the terms from i onward can add to a score.
+        private final double[] remaining;
+        // The number of leading terms whose postings are traversed.
+        private int essential;
+        private double cutoff;
+
+        Traversal(InvertedIndex index, List<Term> terms, Formula formula, PartRanking ranking) {
+            this.index = index;
+            this.formula = formula;
+            this.ranking = ranking;
+            essential = terms.size();
+            positions = new int[essential];
+            ends = new int[essential];
+            weights = new double[essential];
+            remaining = new double[essential + 1];
+            for (int i = essential - 1; i >= 0; i--) {
+                Term term = terms.get(i);
+                positions[i] = index.start(term.number());
+                ends[i] = index.end(term.number());
+                weights[i] = term.weight();
+                remaining[i] = remaining[i + 1] + term.scoreMax();
+            }
+            updateCutoff();
+        }
+
+        void run() throws IOException {
+            for (int base = nextWindow(); base < index.size(); base = nextWindow()) {
+                for (int term = 0; term < essential; term++) accumulate(term, base);
+                collect(base);
+            }
+        }
+
+        /** Drops terms that are no longer essential, and returns the next row of the others. */
+        private int nextWindow() {
+            while (essential > 0 && remaining[essential - 1] < cutoff) essential--;
+            int first = index.size();
+            for (int term = 0; term < essential; term++) {
+                if (positions[term] < ends[term]) {
+                    first = Math.min(first, index.row(positions[term]));
+                }
+            }
+            return first;
+        }
+
+        private void accumulate(int term, int base) {
+            double weight = weights[term];
+            int end = ends[term];
+            int position = positions[term];
+            for (; position < end; position++) {
+                int row = index.row(position);
+                int offset = row - base;
+                if (offset >= WINDOW_ROWS) break;
+                sums[offset] += formula.score(weight, row, index.value(position));
+                touched[offset >>> 6] |= 1L << offset;
+            }
+            timer.spend(1 + position - positions[term]);
+            positions[term] = position;
+        }
+
+        private void collect(int base) throws IOException {
+            for (int word = 0; word < touched.length; word++) {
+                for (long bits = touched[word]; bits != 0; bits &= bits - 1) {
+                    int offset = word * Long.SIZE + Long.numberOfTrailingZeros(bits);
+                    double sum = sums[offset];
+                    sums[offset] = 0;
+                    if (sum + remaining[essential] >= cutoff) complete(base + offset, sum);
+                }
+                touched[word] = 0;
+            }
+        }
+
+        /** Adds the scores of the other terms, unless the row falls out of reach first. */
+        private void complete(int row, double essentialSum) throws IOException {
+            double sum = essentialSum;
+            timer.spend(positions.length - essential);
+            for (int term = essential; term < positions.length; term++) {
+                int position = index.advance(positions[term], ends[term], row);
+                positions[term] = position;
+                if (position < ends[term] && index.row(position) == row) {
+                    sum += formula.score(weights[term], row, index.value(position));
+                }
+                if (sum + remaining[term + 1] < cutoff) return;
+            }
+            float score = round(sum);
+            if (score == 0) return;
+            ranking.offer(index.firstRow() + row, score);
+            updateCutoff();
+        }
+
+        private void updateCutoff() {
+            float scoreMin = ranking.scoreMin();
+            // The slack is relative, so it does not cover scores near or below 0.
+            cutoff = scoreMin >= Float.MIN_NORMAL ? scoreMin * SLACK : Double.NEGATIVE_INFINITY;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.lynse.engine.sparse;
+
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.postings.InvertedIndex;
+import io.lynse.engine.postings.PartRanking;
+import io.lynse.engine.postings.PostingScorer;
+import io.lynse.engine.postings.TermDictionary;
+import io.lynse.engine.postings.WorkTimer;
+import io.lynse.engine.search.RankedRows;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.index.Metric;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Ranks rows by the inner product of their sparse vector with a query. Segments use an inverted
+ * index. Memtables, whose attachments can change, are scanned. Both add the products in float64 by
+ * ascending index, so they give the same score. Thread-safe.
+ */
+public final class SparseSearcher {
+    private static final int COMPONENTS_MAX = 65_536;
+    private static final long COMPONENT_BYTES = 80;
+    private static final SparseIndexKey KEY = new SparseIndexKey();
+
+    private final SegmentIndexCache cache;
+
+    public SparseSearcher(SegmentIndexCache cache) {
+        this.cache = cache;
+    }
+
+    /**
+     * Returns the best rows whose score is not 0. Ties go to the smaller id. The work is CPU-bound,
+     * so call this on a compute thread, with the view retained.
+     *
+     * @param scope the rows that pass the query's filter
+     * @throws LynseException InvalidArgument if the query has too many components,
+     *     DeadlineExceeded, or an error of the request's memory
+     */
+    public Hits search(
+            FilteredRows scope,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline)
+            throws IOException {
+        if (query.size() > COMPONENTS_MAX) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vector",
+                            "the sparse query has %d components, but the limit is %d"
+                                    .formatted(query.size(), COMPONENTS_MAX)));
+        }
+        if (options.k() == 0 || query.size() == 0) return Hits.NONE;
+        ReadView view = scope.view();
+        memory.countHeap(
+                PostingScorer.BYTES
+                        + COMPONENT_BYTES * query.size()
+                        + PartRanking.HIT_BYTES * Math.min(options.k(), view.counts().live()));
+        view.recordScan(1);
+        var ranked = new RankedRows(view, Metric.IP, options.k(), options.threshold());
+        var timer = new WorkTimer(deadline);
+        var scorer = new PostingScorer(timer);
+        for (int partIndex = 0; partIndex < view.parts().size(); partIndex++) {
+            ViewPart part = view.parts().get(partIndex);
+            if (!part.mayHoldAttachments()) continue;
+            var ranking = new PartRanking(ranked, scope, partIndex);
+            InvertedIndex index =
+                    part instanceof SegmentView segment
+                            ? cache.getOrBuild(segment, KEY, deadline)
+                            : null;
+            if (index == null) {
+                scan(part, query, ranking, timer);
+            } else {
+                scorer.score(
+                        index, lookUp(query, index), (weight, _, value) -> weight * value, ranking);
+            }
+        }
+        return ranked.hits(options.withFields(), memory);
+    }
+
+    private static List<PostingScorer.Term> lookUp(SparseVector query, InvertedIndex index) {
+        var terms = new ArrayList<PostingScorer.Term>();
+        for (int i = 0; i < query.size(); i++) {
+            int number = index.find(SparseIndexKey.term(query.index(i)));
+            if (number == TermDictionary.ABSENT) continue;
+            // Products can be negative, so an infinite bound disables pruning.
+            terms.add(new PostingScorer.Term(number, query.value(i), Double.POSITIVE_INFINITY));
+        }
+        return terms;
+    }
+
+    private static void scan(
+            ViewPart part, SparseVector query, PartRanking ranking, WorkTimer timer)
+            throws IOException {
+        var indices = new long[query.size()];
+        Arrays.setAll(indices, query::index);
+        PartRows rows = part.rows();
+        for (int row = 0; row < part.size(); row++) {
+            if (!ranking.accepts(row)) continue;
+            SparseVector vector = rows.attachments(row).sparse();
+            timer.spend(1 + vector.size());
+            double sum = 0;
+            for (int i = 0; i < vector.size(); i++) {
+                int match = Arrays.binarySearch(indices, vector.index(i));
+                if (match >= 0) sum += (double) query.value(match) * vector.value(i);
+            }
+            float score = PostingScorer.round(sum);
+            if (score != 0) ranking.offer(row, score);
+        }
+    }
+}

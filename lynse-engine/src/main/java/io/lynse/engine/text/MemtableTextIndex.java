@@ -1,0 +1,79 @@
+package io.lynse.engine.text;
+
+import io.lynse.engine.memtable.MemtableView;
+import io.lynse.engine.postings.WorkTimer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+
+/**
+ * The text index of a growing memtable: immutable runs over consecutive rows. A search indexes the
+ * rows that have arrived since the previous search. It rebuilds the small runs at the end together
+ * with them, so the number of small runs and of rebuilds per row are both logarithmic.
+ *
+ * <p>A view cannot read the fields of a row that it sees as replaced, so a run is wrong for the
+ * replaced rows. A replacement always appends a row. A run is therefore valid for the views that
+ * are at least as large as the view that built it, because they all mask those rows. Thread-safe.
+ */
+final class MemtableTextIndex {
+    private static final int RUN_ROWS_MAX = 4096;
+    private static final int HEAP_DIVISOR = 32;
+
+    private record IndexedRun(TextIndex index, int viewSize) {}
+
+    private final TextIndexKey key;
+    private final long bytesMax = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+    private final List<IndexedRun> runs = new ArrayList<>();
+    private boolean full;
+    private long buildBytes;
+
+    MemtableTextIndex(TextIndexKey key) {
+        this.key = key;
+    }
+
+    /** Returns indexes for the first rows of the view. The caller scans any remaining rows. */
+    synchronized List<TextIndex> cover(MemtableView view, WorkTimer timer) throws IOException {
+        try {
+            while (!full && endRow(runs.size()) < view.size() && isCurrent(view)) {
+                timer.checkDeadline();
+                extend(view);
+            }
+        } catch (CancellationException tooLarge) {
+            full = true;
+        }
+        return runs.stream()
+                .takeWhile(run -> run.viewSize() <= view.size())
+                .map(IndexedRun::index)
+                .toList();
+    }
+
+    private boolean isCurrent(MemtableView view) {
+        return runs.isEmpty() || runs.getLast().viewSize() <= view.size();
+    }
+
+    /** Returns the number of rows in the first runs. */
+    private int endRow(int runCount) {
+        return runCount == 0 ? 0 : runs.get(runCount - 1).index().endRow();
+    }
+
+    private void extend(MemtableView view) throws IOException {
+        int kept = runs.size();
+        int to = Math.min(view.size(), endRow(kept) + RUN_ROWS_MAX);
+        while (kept > 0
+                && endRow(kept) - endRow(kept - 1) <= 2 * (to - endRow(kept))
+                && to - endRow(kept - 1) <= RUN_ROWS_MAX) {
+            kept--;
+        }
+        buildBytes = runs.stream().mapToLong(run -> run.index().ramBytesUsed()).sum();
+        TextIndex index = key.build(view, endRow(kept), to, this::reserve);
+        runs.subList(kept, runs.size()).clear();
+        runs.add(new IndexedRun(index, view.size()));
+    }
+
+    private void reserve(long bytes) {
+        buildBytes += bytes;
+        if (buildBytes > bytesMax) throw new CancellationException("the text index does not fit");
+    }
+}
