@@ -5,6 +5,7 @@ import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
+import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -29,6 +30,7 @@ public final class EngineResources implements AutoCloseable {
     final ComputePool searchPool;
     final QuantizedVectorCache quantizedVectors;
     final Searcher searcher;
+    final NamedVectorSearcher namedVectors;
     final SegmentIndexCache segmentIndexes =
             new SegmentIndexCache(SegmentIndexCache.defaultBytesMax());
     final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
@@ -66,6 +68,8 @@ public final class EngineResources implements AutoCloseable {
                         searchPool,
                         settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK,
                         quantizedVectors);
+        namedVectors =
+                new NamedVectorSearcher(searchPool, searcher, segmentIndexes, quantizedVectors);
     }
 
     @Override

@@ -2,21 +2,13 @@ package io.lynse.engine.memtable;
 
 import io.lynse.model.attachment.EncodedAttachments;
 
-import org.apache.lucene.util.BytesRef;
-
 import java.io.IOException;
 
 /**
  * Reads individual rows of one {@link ViewPart}. Ascending order is fastest. Not thread-safe, and
  * the view must stay retained during use.
  */
-public interface PartRows {
-
-    /**
-     * Returns the row's id as a {@link io.lynse.engine.row.RowKey}. The result is valid until the
-     * next call.
-     */
-    BytesRef key(int row) throws IOException;
+public interface PartRows extends VectorRows {
 
     /** Returns the row's fields as an LDBF1 object. The caller must not modify the array. */
     byte[] fields(int row) throws IOException;
@@ -35,9 +27,6 @@ public interface PartRows {
 
     /** Returns the {@link io.lynse.engine.row.RowHash} that the row had when it was written. */
     long hash(int row) throws IOException;
-
-    /** Returns the row's vector. The array is valid until the next call. */
-    float[] vector(int row) throws IOException;
 
     /**
      * Returns the vector of a row that will be sent to a client. A row from a file is first

@@ -1,12 +1,6 @@
 package io.lynse.engine.memtable;
 
-import io.lynse.model.ElementType;
-
-import org.jspecify.annotations.Nullable;
-
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.util.List;
 
 /**
  * One part of a view: a Lucene segment or a memtable. Rows are numbered from 0. Rows that are
@@ -15,7 +9,7 @@ import java.util.List;
  * <p>The liveness checks are meant for the few rows that a scan cannot exclude by their vectors,
  * not for every scanned row.
  */
-public sealed interface ViewPart permits SegmentView, MemtableView {
+public sealed interface ViewPart extends VectorPart permits SegmentView, MemtableView {
 
     /**
      * A contiguous block of vectors.
@@ -26,17 +20,11 @@ public sealed interface ViewPart permits SegmentView, MemtableView {
      */
     record VectorBlock(MemorySegment memory, int from, int rows) {}
 
-    /** Returns the number of rows, including masked ones. */
-    int size();
-
     /** Returns whether the row is not obsolete. It may still have a tombstone. */
     boolean isStored(int row);
 
     /** Returns whether the row has a tombstone. The result is undefined for an obsolete row. */
     boolean isTombstoned(int row);
-
-    /** Returns whether the row is neither obsolete nor tombstoned. */
-    boolean isLive(int row);
 
     /** Returns false if no row has a tombstone, so that callers can skip the per-row check. */
     boolean mayHoldTombstones();
@@ -44,24 +32,7 @@ public sealed interface ViewPart permits SegmentView, MemtableView {
     /** Returns false if no row has attachments, so that callers can skip the part. */
     boolean mayHoldAttachments();
 
-    /** Returns the storage type of the vector components. */
-    ElementType elements();
-
-    /**
-     * Returns all vectors in row order, or null if they are not directly addressable. In that case,
-     * read them with {@link #rows}.
-     */
-    @Nullable List<VectorBlock> vectorBlocks();
-
     /** Returns a reader for the keys, fields, stamps and vectors of individual rows. */
+    @Override
     PartRows rows();
-
-    /**
-     * Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array
-     * may be longer than the part.
-     */
-    float[] norms() throws IOException;
-
-    /** Returns an upper bound for the norms of all vectors. */
-    float largestNorm() throws IOException;
 }

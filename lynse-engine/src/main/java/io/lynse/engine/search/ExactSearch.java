@@ -9,15 +9,17 @@ import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.ScanOptions;
 import io.lynse.engine.index.kernels.ScoreFloor;
 import io.lynse.engine.index.kernels.SegmentVectors;
-import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentNorms;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorRows;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.model.ElementType;
+import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -29,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.PrimitiveIterator;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -88,7 +91,7 @@ final class ExactSearch {
                                     && GraphSearch.hasGraph(segment.reader(), metric)
                             ? searchGraph(segment, part, metric, scans, k, beam)
                             : scans;
-            if (toScan.length > 0) scan(part, metric, toScan, k);
+            if (toScan.length > 0) scan(part, () -> quantized(part), metric, toScan, k);
         }
         return Arrays.stream(scans).map(scan -> scan.top.bestFirst()).toList();
     }
@@ -103,7 +106,7 @@ final class ExactSearch {
             int beam)
             throws IOException {
         var toScan = new ArrayList<QueryScan>();
-        PartRows rows = segment.rows();
+        VectorRows rows = segment.rows();
         Bits accepted = part.bits();
         for (QueryScan scan : scans) {
             int[] candidates =
@@ -133,28 +136,46 @@ final class ExactSearch {
         return toScan.toArray(QueryScan[]::new);
     }
 
-    private void scan(SearchedPart part, Metric metric, QueryScan[] scans, int k)
+    /** Returns the best rows of a single part, best first. See {@link Searcher#scan}. */
+    List<TopRows.Hit> scan(
+            SearchedPart part, @Nullable SegmentVectors quantized, Metric metric, Query query)
+            throws IOException {
+        int k = query.options().k();
+        var top = new TopRows(metric, k, query.options().threshold());
+        scan(
+                part,
+                () -> quantized,
+                metric,
+                new QueryScan[] {new QueryScan(metric, query.vector(), top)},
+                k);
+        return top.bestFirst();
+    }
+
+    private @Nullable SegmentVectors quantized(SearchedPart part) {
+        return part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
+    }
+
+    private void scan(
+            SearchedPart part,
+            Supplier<@Nullable SegmentVectors> findQuantized,
+            Metric metric,
+            QueryScan[] scans,
+            int k)
             throws IOException {
         if (part.isSparse() || !ScanOptions.supports(metric)) {
             scoreEachRow(part, scans);
             return;
         }
-        SegmentVectors quantized =
-                part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
+        SegmentVectors quantized = findQuantized.get();
         if (quantized != null) {
-            scanQuantized(quantized, (SegmentView) part.part(), part, metric, scans, k);
+            scanQuantized(quantized, part, metric, scans, k);
         } else {
             scanBlocks(part, metric, scans);
         }
     }
 
     private void scanQuantized(
-            SegmentVectors quantized,
-            SegmentView segment,
-            SearchedPart part,
-            Metric metric,
-            QueryScan[] scans,
-            int k)
+            SegmentVectors quantized, SearchedPart part, Metric metric, QueryScan[] scans, int k)
             throws IOException {
         // All queries share one pass, so use the loosest of their thresholds.
         float worstScore = scans[0].top.worstAcceptableScore();
@@ -165,11 +186,12 @@ final class ExactSearch {
                             : worstScore;
         }
         var options =
-                new ScanOptions(metric, k, part, new ScoreFloor(worstScore), new KeyOrder(segment));
+                new ScanOptions(
+                        metric, k, part, new ScoreFloor(worstScore), new KeyOrder(part.part()));
         var found =
                 flat.searchAll(
                         quantized, Arrays.stream(scans).map(scan -> scan.query).toList(), options);
-        PartRows rows = segment.rows();
+        VectorRows rows = part.part().rows();
         for (int q = 0; q < scans.length; q++) {
             scans[q].offerAll(part, rows, found.get(q).rows(), found.get(q).scores());
         }
@@ -211,7 +233,7 @@ final class ExactSearch {
     }
 
     private static void scoreEachRow(SearchedPart part, QueryScan[] scans) throws IOException {
-        PartRows rows = part.part().rows();
+        VectorRows rows = part.part().rows();
         for (int row = part.next(0); row >= 0; row = part.next(row + 1)) {
             for (QueryScan scan : scans) scan.score(part, rows, row);
         }
@@ -225,7 +247,7 @@ final class ExactSearch {
         private final Metric metric;
         private final float[][] queries;
         private final QueryScan[] scans;
-        private final PartRows rows;
+        private final VectorRows rows;
         private final int rowBytes;
         private final int blockRows;
         private final float[] norms;
@@ -304,7 +326,7 @@ final class ExactSearch {
          */
         void innerProducts(
                 SearchedPart part,
-                PartRows rows,
+                VectorRows rows,
                 int from,
                 int count,
                 float[] results,
@@ -324,7 +346,7 @@ final class ExactSearch {
         }
 
         void squaredDistances(
-                SearchedPart part, PartRows rows, int from, int count, float[] results)
+                SearchedPart part, VectorRows rows, int from, int count, float[] results)
                 throws IOException {
             float cutoff = squaredDistanceCutoff();
             for (int r = 0; r < count; r++) {
@@ -342,7 +364,7 @@ final class ExactSearch {
 
         void cosines(
                 SearchedPart part,
-                PartRows rows,
+                VectorRows rows,
                 int from,
                 int count,
                 float[] results,
@@ -375,7 +397,7 @@ final class ExactSearch {
         }
 
         /** Offers rows with their exact scores, in any order. */
-        void offerAll(SearchedPart part, PartRows rows, int[] found, float[] scores)
+        void offerAll(SearchedPart part, VectorRows rows, int[] found, float[] scores)
                 throws IOException {
             // Sort by row number, because keys are read fastest in that order.
             long[] rowsAndIndexes =
@@ -408,7 +430,7 @@ final class ExactSearch {
         }
 
         /** Scores a row exactly and returns whether it was admitted to the best k. */
-        boolean score(SearchedPart part, PartRows rows, int row) throws IOException {
+        boolean score(SearchedPart part, VectorRows rows, int row) throws IOException {
             float score = (float) distance.between(query, rows.vector(row));
             if (!top.admits(score)) return false;
             top.offer(

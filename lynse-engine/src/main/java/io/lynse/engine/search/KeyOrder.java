@@ -1,8 +1,8 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.index.kernels.TieOrder;
-import io.lynse.engine.memtable.PartRows;
-import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorPart;
+import io.lynse.engine.memtable.VectorRows;
 
 import org.apache.lucene.util.BytesRef;
 
@@ -18,9 +18,9 @@ final class KeyOrder implements TieOrder {
     private final Side left;
     private final Side right;
 
-    KeyOrder(SegmentView segment) {
-        left = new Side(segment);
-        right = new Side(segment);
+    KeyOrder(VectorPart part) {
+        left = new Side(part);
+        right = new Side(part);
     }
 
     /**
@@ -36,12 +36,12 @@ final class KeyOrder implements TieOrder {
     }
 
     private static final class Side {
-        private final PartRows rows;
+        private final VectorRows rows;
         private int doc = -1;
         private BytesRef key = new BytesRef();
 
-        Side(SegmentView segment) {
-            rows = segment.rows();
+        Side(VectorPart part) {
+            rows = part.rows();
         }
 
         BytesRef key(int row) throws IOException {

@@ -60,7 +60,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
     private final Map<Object, CacheEntry> byCore = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final ThreadPoolExecutor executor;
-    private boolean warm; // Accessed only by the background thread.
+    private boolean warm; // Guarded by this.
     private volatile boolean warmingUp;
     private volatile boolean closing;
     private volatile boolean anyQuantized; // Whether any segment has ever been quantized.
@@ -89,9 +89,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
     @Nullable SegmentVectors find(SegmentView segment) {
         MemorySegment mapped = segment.vectors().memory();
         CacheHelper core = segment.reader().getCoreCacheHelper();
-        int rowsMin =
-                anyQuantized ? Math.min(settings.rowsMin(), WARM_ROWS_MIN) : settings.rowsMin();
-        if (!enabled || segment.size() < rowsMin || mapped == null || core == null) return null;
+        if (!isWorthQuantizing(segment.size()) || mapped == null || core == null) return null;
         CacheEntry entry = byCore.get(core.getKey());
         if (entry == null) {
             requestQuantization(
@@ -101,6 +99,13 @@ public final class QuantizedVectorCache implements AutoCloseable {
                             mapped, segment.elements(), segment.size(), segment.dimension()));
         }
         return entry == null ? null : entry.ready;
+    }
+
+    /** Returns whether quantization is enabled for a segment with this many vectors. */
+    public boolean isWorthQuantizing(int rows) {
+        int rowsMin =
+                anyQuantized ? Math.min(settings.rowsMin(), WARM_ROWS_MIN) : settings.rowsMin();
+        return enabled && rows >= rowsMin;
     }
 
     /**
@@ -249,7 +254,7 @@ public final class QuantizedVectorCache implements AutoCloseable {
      * Warms up the kernels before the first quantized scan. Until they are compiled, they are
      * slower than the scan that they replace.
      */
-    private void warmUp() {
+    public synchronized void warmUp() {
         if (warm || settings.warmUp().isZero()) return;
         warm = true;
         KernelWarmUp.Outcome outcome = KernelWarmUp.run(settings.warmUp(), () -> closing);

@@ -4,6 +4,7 @@ import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.AcceptRows;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.ViewPart;
 
 import org.apache.lucene.search.DocIdSetIterator;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  * @param selected the rows that match the filter, or null if there is no filter
  * @param size an upper bound for the number of rows that may be returned
  */
-record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected, int size)
+record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet selected, int size)
         implements AcceptRows {
 
     /** Scoring one row individually takes as long as scanning this many. */
@@ -42,7 +43,7 @@ record SearchedPart(ViewPart part, int partIndex, @Nullable FixedBitSet selected
                 .toList();
     }
 
-    private static SearchedPart of(ViewPart part, int partIndex, @Nullable FixedBitSet selected) {
+    static SearchedPart of(VectorPart part, int partIndex, @Nullable FixedBitSet selected) {
         int live = part instanceof SegmentView segment ? segment.maxLiveRows() : part.size();
         return new SearchedPart(
                 part,

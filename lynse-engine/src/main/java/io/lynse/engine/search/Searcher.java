@@ -4,10 +4,12 @@ import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.kernels.ScanKernels;
+import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
 import io.lynse.error.LynseException;
@@ -20,11 +22,13 @@ import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.Metric;
 
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -90,6 +94,36 @@ public final class Searcher {
             tasks.add(() -> runQueries(filteredRows, metric, taskQueries, options, beam, memory));
         }
         return pool.invokeAll(tasks).stream().flatMap(List::stream).toList();
+    }
+
+    /** Receives the rows that {@link #scan} found. */
+    public interface ScoredRows {
+        void accept(int row, float score) throws IOException;
+    }
+
+    /**
+     * Finds the best live rows among any vectors, on the calling thread. The scores equal those of
+     * {@link #search}.
+     *
+     * @param quantized the quantized form of the vectors, or null if there is none
+     * @param selected the rows that may be returned, or null for all
+     * @param query the vector, the threshold and k, which is at least 1. Other options are ignored.
+     * @param found receives at most k rows, in row order
+     */
+    public void scan(
+            VectorPart vectors,
+            @Nullable SegmentVectors quantized,
+            @Nullable FixedBitSet selected,
+            Metric metric,
+            Query query,
+            ScoredRows found)
+            throws IOException {
+        var best =
+                new ArrayList<>(
+                        exact.scan(
+                                SearchedPart.of(vectors, 0, selected), quantized, metric, query));
+        best.sort(Comparator.comparingInt(TopRows.Hit::row));
+        for (TopRows.Hit hit : best) found.accept(hit.row(), hit.score());
     }
 
     /**

@@ -1,0 +1,43 @@
+package io.lynse.engine.memtable;
+
+import io.lynse.model.ElementType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Vectors of one dimension that a search can scan: the main vectors of a {@link ViewPart}, or the
+ * vectors of a named field in a segment. Rows are numbered from 0, and each has a vector.
+ * Thread-safe.
+ */
+public interface VectorPart {
+
+    /** Returns the number of rows, including masked ones. */
+    int size();
+
+    /** Returns whether the row is neither obsolete nor tombstoned. */
+    boolean isLive(int row);
+
+    /** Returns the storage type of the vector components. */
+    ElementType elements();
+
+    /**
+     * Returns all vectors in row order, or null if they are not directly addressable. In that case,
+     * read them with {@link #rows}.
+     */
+    @Nullable List<ViewPart.VectorBlock> vectorBlocks();
+
+    /** Returns a reader for the keys and vectors of individual rows. */
+    VectorRows rows();
+
+    /**
+     * Returns the Euclidean norm of each vector, rounded as by {@link SegmentNorms#norm}. The array
+     * may be longer than the part.
+     */
+    float[] norms() throws IOException;
+
+    /** Returns an upper bound for the norms of all vectors. */
+    float largestNorm() throws IOException;
+}

@@ -1,0 +1,81 @@
+package io.lynse.engine.named;
+
+import io.lynse.engine.cache.BuildMemory;
+import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.SegmentNorms;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.model.Vectors;
+
+import org.apache.lucene.util.Accountable;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * The documents of a segment that have a vector in a named field, and the norms of those vectors. A
+ * vector's <em>ordinal</em> is its position in document order. The directory takes eight bytes per
+ * vector, so it usually fits the cache even if the {@link PackedVectors} do not.
+ */
+final class FieldDirectory implements Accountable {
+
+    private static final int ENTRY_BYTES = Integer.BYTES + Float.BYTES;
+    private static final int ROWS_PER_CANCEL_CHECK = 1_024;
+
+    record DirectoryKey(AttachedVectors field) implements SegmentIndexKey<FieldDirectory> {
+        @Override
+        public FieldDirectory build(SegmentView segment, BuildMemory memory) throws IOException {
+            memory.reserve(2L * ENTRY_BYTES * segment.size()); // The arrays are trimmed by copying.
+            var docs = new int[segment.size()];
+            var norms = new float[segment.size()];
+            var vector = new float[field.dimension()];
+            PartRows rows = segment.rows();
+            int count = 0;
+            float largest = 0;
+            for (int doc = 0; doc < segment.size(); doc++) {
+                if (doc % ROWS_PER_CANCEL_CHECK == 0) memory.reserve(0);
+                Vectors found = field.find(rows, doc);
+                if (found == null) continue;
+                found.copyRow(0, vector);
+                docs[count] = doc;
+                norms[count] = SegmentNorms.norm(vector);
+                largest = Math.max(largest, norms[count]);
+                count++;
+            }
+            return new FieldDirectory(
+                    Arrays.copyOf(docs, count), Arrays.copyOf(norms, count), largest);
+        }
+    }
+
+    private final int[] docs;
+    private final float[] norms;
+    private final float largestNorm;
+
+    private FieldDirectory(int[] docs, float[] norms, float largestNorm) {
+        this.docs = docs;
+        this.norms = norms;
+        this.largestNorm = largestNorm;
+    }
+
+    int size() {
+        return docs.length;
+    }
+
+    int doc(int ordinal) {
+        return docs[ordinal];
+    }
+
+    /** Returns the norms by ordinal. The caller must not modify the array. */
+    float[] norms() {
+        return norms;
+    }
+
+    float largestNorm() {
+        return largestNorm;
+    }
+
+    @Override
+    public long ramBytesUsed() {
+        return (long) ENTRY_BYTES * docs.length;
+    }
+}

@@ -1,0 +1,198 @@
+package io.lynse.engine.named;
+
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.index.Distances;
+import io.lynse.engine.index.kernels.ScanOptions;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.search.ComputePool;
+import io.lynse.engine.search.QuantizedVectorCache;
+import io.lynse.engine.search.RankedRows;
+import io.lynse.engine.search.Searcher;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.Vectors;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.Metric;
+
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.concurrent.Callable;
+
+/**
+ * Runs exact searches of named vector fields. A segment is presented as a {@link FieldPart} to the
+ * scan that searches the main vector, so both return the same scores. Thread-safe.
+ *
+ * <p>The scan uses what the {@link SegmentIndexCache} can hold, and the results do not depend on
+ * it. From fastest to slowest, it reads the {@link QuantizedField}, the {@link PackedVectors}, or
+ * the attachments that the {@link FieldDirectory} lists. Memtables, and segments without a
+ * directory, are scored row by row.
+ */
+public final class NamedVectorSearcher {
+
+    private static final int ROWS_PER_DEADLINE_CHECK = 1_024;
+
+    private final ComputePool pool;
+    private final Searcher searcher;
+    private final SegmentIndexCache cache;
+    private final QuantizedVectorCache quantization;
+
+    /**
+     * @param quantization decides which segments are large enough to be quantized
+     */
+    public NamedVectorSearcher(
+            ComputePool pool,
+            Searcher searcher,
+            SegmentIndexCache cache,
+            QuantizedVectorCache quantization) {
+        this.pool = pool;
+        this.searcher = searcher;
+        this.cache = cache;
+        this.quantization = quantization;
+    }
+
+    /**
+     * Runs a query on the pool and waits for the result. The caller must keep the view retained.
+     *
+     * @param filteredRows the rows that may be returned. Rows without a vector in the field never
+     *     are.
+     * @param query a vector with finite components and the field's dimension. If the options have
+     *     no metric, the field's metric is used.
+     * @param memory charged for the fields of the result
+     * @throws LynseException DeadlineExceeded, Overloaded or Unavailable
+     */
+    public Hits search(
+            FilteredRows filteredRows,
+            VectorField field,
+            Query query,
+            RequestMemory memory,
+            Deadline deadline) {
+        ReadView view = filteredRows.view();
+        if (query.options().k() == 0 || view.counts().live() == 0) return Hits.NONE;
+        view.recordScan(1);
+        var search = new FieldSearch(filteredRows, field, query, deadline);
+        List<Callable<Hits>> tasks = List.of(() -> view.runRetained(() -> search.run(memory)));
+        return pool.invokeAll(tasks).getFirst();
+    }
+
+    /** The state of one search. */
+    private final class FieldSearch {
+
+        private final FilteredRows filteredRows;
+        private final AttachedVectors field;
+        private final Query query;
+        private final Metric metric;
+        private final Deadline deadline;
+        private final RankedRows ranked;
+
+        FieldSearch(
+                FilteredRows filteredRows, VectorField definition, Query query, Deadline deadline) {
+            this.filteredRows = filteredRows;
+            this.field = AttachedVectors.of(definition);
+            this.query = query;
+            this.metric = Objects.requireNonNullElse(query.options().metric(), definition.metric());
+            this.deadline = deadline;
+            this.ranked =
+                    new RankedRows(
+                            filteredRows.view(),
+                            metric,
+                            query.options().k(),
+                            query.options().threshold());
+        }
+
+        Hits run(RequestMemory memory) throws IOException {
+            List<ViewPart> parts = filteredRows.view().parts();
+            for (int partIndex = 0; partIndex < parts.size(); partIndex++) {
+                ViewPart part = parts.get(partIndex);
+                FixedBitSet selected = filteredRows.selected(partIndex);
+                if (!part.mayHoldAttachments() || (selected != null && selected.scanIsEmpty()))
+                    continue;
+                checkDeadline();
+                if (!(part instanceof SegmentView segment && scan(segment, partIndex, selected))) {
+                    scoreEachRow(part, partIndex, selected);
+                }
+            }
+            return ranked.hits(query.options().withFields(), memory);
+        }
+
+        /** Scans a segment with the kernels. Returns false if the segment has no directory. */
+        private boolean scan(SegmentView segment, int partIndex, @Nullable FixedBitSet selected)
+                throws IOException {
+            FieldDirectory directory =
+                    cache.getOrBuild(segment, new FieldDirectory.DirectoryKey(field), deadline);
+            if (directory == null) return false;
+            if (directory.size() == 0) return true;
+            var packedKey = new PackedVectors.PackedKey(field, directory.size());
+            var quantizedKey = new QuantizedField.QuantizedKey(packedKey, cache, quantization);
+            // The quantized vectors refer to the packed ones. Using them first makes the cache
+            // evict them first.
+            QuantizedField quantized = cache.find(segment, quantizedKey);
+            PackedVectors packed = cache.getOrBuild(segment, packedKey, deadline);
+            if (quantized == null
+                    && packed != null
+                    && ScanOptions.supports(metric)
+                    && quantization.isWorthQuantizing(directory.size())) {
+                cache.buildInBackground(segment, quantizedKey);
+            }
+            var part = new FieldPart(segment, field, directory, packed);
+            try {
+                searcher.scan(
+                        part,
+                        quantized == null ? null : quantized.vectors(),
+                        selected == null ? null : part.ordinalsOf(selected),
+                        metric,
+                        new Query(
+                                query.vector(),
+                                new Query.Options(query.options().k(), false, 0, threshold())),
+                        (ordinal, score) -> ranked.offer(partIndex, directory.doc(ordinal), score));
+            } finally {
+                Reference.reachabilityFence(quantized);
+            }
+            return true;
+        }
+
+        /** Returns the worst score that can still enter the result, given the parts seen so far. */
+        private OptionalDouble threshold() {
+            float worst = ranked.worstAcceptableScore();
+            return Float.isFinite(worst) ? OptionalDouble.of(worst) : query.options().threshold();
+        }
+
+        private void scoreEachRow(ViewPart part, int partIndex, @Nullable FixedBitSet selected)
+                throws IOException {
+            Distances.Distance distance = Distances.of(metric);
+            PartRows rows = part.rows();
+            var vector = new float[field.dimension()];
+            for (int row = 0; row < part.size(); row++) {
+                if (row % ROWS_PER_DEADLINE_CHECK == 0) checkDeadline();
+                if ((selected != null && !selected.get(row)) || !part.isLive(row)) continue;
+                Vectors found = field.find(rows, row);
+                if (found == null) continue;
+                found.copyRow(0, vector);
+                ranked.offer(partIndex, row, (float) distance.between(query.vector(), vector));
+            }
+        }
+
+        private void checkDeadline() {
+            if (deadline.passed()) {
+                throw new LynseException(
+                        new LynseError.DeadlineExceeded(
+                                "the search of vector field '"
+                                        + field.name()
+                                        + "' timed out: retry, or increase the timeout"));
+            }
+        }
+    }
+}
