@@ -1,21 +1,24 @@
 package io.lynse.engine;
 
-import io.lynse.engine.catalog.Catalog;
+import io.lynse.engine.blob.BlobReader;
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
-import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.hnsw.IndexStats;
 import io.lynse.engine.memtable.ReadView;
-import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.named.NamedVectorSearcher;
+import io.lynse.engine.read.PageReader;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.row.RowCounts;
 import io.lynse.engine.search.BatchPlan;
-import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
 import io.lynse.engine.search.Searcher;
+import io.lynse.engine.sparse.SparseSearcher;
+import io.lynse.engine.text.TextSearcher;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
@@ -30,18 +33,24 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.blob.BlobLimits;
+import io.lynse.model.blob.BlobRange;
 import io.lynse.model.index.Metric;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
 
-import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.function.Supplier;
+import java.util.Optional;
 
 /**
  * Implements the read operations of {@link Engine}, which documents their errors. Each read uses
@@ -49,34 +58,28 @@ import java.util.function.Supplier;
  */
 final class CollectionReader {
 
-    /**
-     * Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax
-     * tree.
-     */
-    private static final long CONDITION_BYTES_PER_CHAR = 256;
-
-    private final Supplier<Catalog> catalog;
+    private final ViewRunner views;
     private final OpenCollections collections;
     private final Searcher searcher;
     private final QuantizedVectorCache quantizedVectors;
-    private final ComputePool pool;
-    private final FilterCache filters = new FilterCache();
+    private final SegmentIndexCache indexes;
+    private final NamedVectorSearcher namedVectors;
+    private final SparseSearcher sparse;
+    private final TextSearcher text;
 
-    CollectionReader(
-            Supplier<Catalog> catalog,
-            OpenCollections collections,
-            Searcher searcher,
-            QuantizedVectorCache quantizedVectors,
-            ComputePool pool) {
-        this.catalog = catalog;
+    CollectionReader(ViewRunner views, OpenCollections collections, EngineResources resources) {
+        this.views = views;
         this.collections = collections;
-        this.searcher = searcher;
-        this.quantizedVectors = quantizedVectors;
-        this.pool = pool;
+        this.searcher = resources.searcher;
+        this.quantizedVectors = resources.quantizedVectors;
+        this.indexes = resources.segmentIndexes;
+        this.namedVectors = resources.namedVectors;
+        this.sparse = new SparseSearcher(indexes);
+        this.text = new TextSearcher(indexes);
     }
 
     Hits search(CollectionId id, Query query, RequestMemory memory, Deadline deadline) {
-        return withView(
+        return views.withView(
                 id,
                 (info, view) -> {
                     float[][] one = {query.vector()};
@@ -85,7 +88,7 @@ final class CollectionReader {
                             new BatchPlan(1, Math.min(query.options().k(), view.counts().live())),
                             memory);
                     return searcher.search(
-                                    scope(view, query.options().where(), memory, deadline),
+                                    views.scope(view, query.options().where(), memory, deadline),
                                     metric(info, query.options()),
                                     collections.get(id).index(),
                                     one,
@@ -93,6 +96,69 @@ final class CollectionReader {
                                     memory)
                             .getFirst();
                 });
+    }
+
+    Hits searchVectorField(
+            CollectionId id, String name, Query query, RequestMemory memory, Deadline deadline) {
+        VectorField field = views.record(id).vectorField(name);
+        if (field == null) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vector_field",
+                            "Invalid argument: vector field '" + name + "' does not exist"));
+        }
+        validateQuery(query.vector(), field.dimension());
+        return views.withView(
+                id,
+                (info, view) -> {
+                    reserveMemory(
+                            new BatchPlan(1, Math.min(query.options().k(), view.counts().live())),
+                            memory);
+                    return namedVectors.search(
+                            views.scope(view, query.options().where(), memory, deadline),
+                            field,
+                            query,
+                            memory,
+                            deadline);
+                });
+    }
+
+    Hits searchSparse(
+            CollectionId id,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            Deadline deadline) {
+        return views.readMatching(
+                id,
+                options.where(),
+                memory,
+                deadline,
+                rows -> sparse.search(rows, query, options, memory, deadline));
+    }
+
+    TextStatistics textStatistics(
+            CollectionId id, TextQuery query, RequestMemory memory, Deadline deadline) {
+        return views.readMatching(
+                id,
+                query.where(),
+                memory,
+                deadline,
+                rows -> text.statistics(rows, query, memory, deadline));
+    }
+
+    Hits searchText(
+            CollectionId id,
+            TextQuery query,
+            @Nullable TextStatistics global,
+            RequestMemory memory,
+            Deadline deadline) {
+        return views.readMatching(
+                id,
+                query.where(),
+                memory,
+                deadline,
+                rows -> text.search(rows, query, global, memory, deadline));
     }
 
     private static void reserveMemory(BatchPlan batch, RequestMemory memory) {
@@ -113,14 +179,14 @@ final class CollectionReader {
             Query.Options options,
             RequestMemory memory,
             Deadline deadline) {
-        return withView(
+        return views.withView(
                 id,
                 (info, view) -> {
                     var batch =
                             new BatchPlan(
                                     queries.count(), Math.min(options.k(), view.counts().live()));
                     reserveMemory(batch, memory);
-                    FilteredRows scope = scope(view, options.where(), memory, deadline);
+                    FilteredRows scope = views.scope(view, options.where(), memory, deadline);
                     var results = new ArrayList<Hits>(queries.count());
                     for (int from = 0; from < queries.count(); from += batch.blockQueries()) {
                         if (deadline.passed()) throw deadlineExceeded(from, queries.count());
@@ -150,18 +216,18 @@ final class CollectionReader {
             boolean withFields,
             RequestMemory memory,
             Deadline deadline) {
-        return withView(
+        return views.withView(
                 id,
                 (info, view) -> {
                     FilteredRows scope =
-                            scope(
+                            views.scope(
                                     view,
                                     selection instanceof RowSelection.Where(Condition condition)
                                             ? condition
                                             : null,
                                     memory,
                                     deadline);
-                    return runOnPool(
+                    return views.runOnPool(
                             view,
                             () ->
                                     new RowReader(scope)
@@ -169,27 +235,53 @@ final class CollectionReader {
                 });
     }
 
-    private FilteredRows scope(
-            ReadView view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
-        if (where == null) return FilteredRows.all(view);
-        long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
-        // One bit per row, held until the request ends.
-        long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
-        memory.countHeap(parseBytes + bitsetBytes);
-        try {
-            return runOnPool(view, () -> filters.select(view, where, deadline));
-        } finally {
-            memory.uncountHeap(parseBytes);
-        }
+    RowPage readPage(
+            CollectionId id, PageRequest request, RequestMemory memory, Deadline deadline) {
+        return views.readMatching(
+                id,
+                request.scope().where(),
+                memory,
+                deadline,
+                rows -> PageReader.read(rows, request, indexes, memory, deadline));
+    }
+
+    long count(CollectionId id, RowScope scope, RequestMemory memory, Deadline deadline) {
+        return views.readMatching(
+                id,
+                scope.where(),
+                memory,
+                deadline,
+                rows -> PageReader.count(rows, scope.tombstones()));
+    }
+
+    Optional<ByteBuffer> readBlob(
+            CollectionId id, String key, BlobRange range, RequestMemory memory) {
+        BlobLimits.checkedKey(key);
+        return withBlobs(id, view -> BlobReader.read(view, key, range, memory), Optional.empty());
+    }
+
+    List<String> listBlobKeys(CollectionId id, @Nullable String after, int limit) {
+        return withBlobs(id, view -> BlobReader.keys(view, after, limit), List.of());
+    }
+
+    List<VectorField> vectorFields(CollectionId id) {
+        return views.record(id).vectorFields();
+    }
+
+    private <T> T withBlobs(CollectionId id, Collection.Inspection<T> function, T withoutBlobs) {
+        CollectionRecord companion = views.record(id).blobCompanion();
+        if (companion == null) return withoutBlobs;
+        return views.withView(
+                companion.info(), (info, view) -> views.runOnPool(view, () -> function.read(view)));
     }
 
     boolean hasRow(CollectionId id, RowId row) {
-        return withView(
-                id, (info, view) -> runOnPool(view, () -> new RowReader(view).contains(row)));
+        return views.withView(
+                id, (info, view) -> views.runOnPool(view, () -> new RowReader(view).contains(row)));
     }
 
     CollectionStats stats(CollectionId id, boolean withFieldNames) {
-        return withView(
+        return views.withView(
                 id,
                 (info, view) -> {
                     RowCounts counts = view.counts();
@@ -201,18 +293,18 @@ final class CollectionReader {
                             counts.rowsEver(),
                             counts.everHadStringIds(),
                             withFieldNames
-                                    ? runOnPool(view, () -> new RowReader(view).fieldNames())
+                                    ? views.runOnPool(view, () -> new RowReader(view).fieldNames())
                                     : List.of(),
                             collections.directory(id).toString());
                 });
     }
 
     ScanCost scanCost(CollectionId id) {
-        return withView(id, (info, view) -> quantizedVectors.cost(view));
+        return views.withView(id, (info, view) -> quantizedVectors.cost(view));
     }
 
     IndexStats indexStats(CollectionId id) {
-        return withView(
+        return views.withView(
                 id,
                 (info, view) -> {
                     Collection collection = collections.get(id);
@@ -248,47 +340,6 @@ final class CollectionReader {
             if (!Float.isFinite(element)) {
                 throw invalid("a query vector has a component that is NaN or infinite");
             }
-        }
-    }
-
-    private interface ViewFunction<T> {
-        T apply(CollectionInfo info, ReadView view);
-    }
-
-    private <T> T withView(CollectionId id, ViewFunction<T> function) {
-        CollectionInfo info =
-                catalog.get()
-                        .byId(id)
-                        .orElseThrow(
-                                () ->
-                                        new LynseException(
-                                                new LynseError.NotFound(
-                                                        "collection", id.toString())));
-        Collection collection = collections.getForRead(id);
-        ReadView view = collection.view();
-        try {
-            return function.apply(info, view);
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause() instanceof CorruptIndexException corruption
-                    ? collection.reportCorruption(corruption)
-                    : failed;
-        } finally {
-            release(view);
-        }
-    }
-
-    /** Runs a read on a pool thread and waits for the result. */
-    private <T> T runOnPool(ReadView view, ReadView.ReadTask<T> task) {
-        List<Callable<T>> tasks = List.of(() -> view.runRetained(task));
-        return pool.invokeAll(tasks).getFirst();
-    }
-
-    private static void release(ReadView view) {
-        try {
-            view.close();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(
-                    "cannot close the files of a view: " + failure.getMessage(), failure);
         }
     }
 

@@ -388,12 +388,12 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Searches the live rows that have a vector in a named field. The options must have a metric.
+     * Searches the live rows that have a vector in a named field, by default with its metric.
      * Throws the same errors as {@link #search}. Blocks.
      */
     public Hits searchVectorField(
             CollectionId id, String field, Query query, RequestMemory memory, Deadline deadline) {
-        throw new UnsupportedOperationException("searchVectorField");
+        return dataset().reads.searchVectorField(id, field, query, memory, deadline);
     }
 
     /**
@@ -406,7 +406,7 @@ public final class Engine implements AutoCloseable {
             Query.Options options,
             RequestMemory memory,
             Deadline deadline) {
-        throw new UnsupportedOperationException("searchSparse");
+        return dataset().reads.searchSparse(id, query, options, memory, deadline);
     }
 
     /**
@@ -415,7 +415,7 @@ public final class Engine implements AutoCloseable {
      */
     public TextStatistics textStatistics(
             CollectionId id, TextQuery query, RequestMemory memory, Deadline deadline) {
-        throw new UnsupportedOperationException("textStatistics");
+        return dataset().reads.textStatistics(id, query, memory, deadline);
     }
 
     /**
@@ -430,7 +430,7 @@ public final class Engine implements AutoCloseable {
             @Nullable TextStatistics global,
             RequestMemory memory,
             Deadline deadline) {
-        throw new UnsupportedOperationException("searchText");
+        return dataset().reads.searchText(id, query, global, memory, deadline);
     }
 
     /**
@@ -438,12 +438,12 @@ public final class Engine implements AutoCloseable {
      */
     public RowPage readPage(
             CollectionId id, PageRequest request, RequestMemory memory, Deadline deadline) {
-        throw new UnsupportedOperationException("readPage");
+        return dataset().reads.readPage(id, request, memory, deadline);
     }
 
     /** Counts a set of rows. Throws the same errors as {@link #read}. Blocks. */
     public long count(CollectionId id, RowScope scope, RequestMemory memory, Deadline deadline) {
-        throw new UnsupportedOperationException("count");
+        return dataset().reads.count(id, scope, memory, deadline);
     }
 
     /**
@@ -455,7 +455,7 @@ public final class Engine implements AutoCloseable {
      */
     public Optional<ByteBuffer> readBlob(
             CollectionId id, String key, BlobRange range, RequestMemory memory) {
-        throw new UnsupportedOperationException("readBlob");
+        return dataset().reads.readBlob(id, key, range, memory);
     }
 
     /**
@@ -465,7 +465,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public List<String> listBlobKeys(CollectionId id, @Nullable String after, int limit) {
-        throw new UnsupportedOperationException("listBlobKeys");
+        return dataset().reads.listBlobKeys(id, after, limit);
     }
 
     /**
@@ -474,7 +474,7 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound
      */
     public List<VectorField> vectorFields(CollectionId id) {
-        throw new UnsupportedOperationException("vectorFields");
+        return dataset().reads.vectorFields(id);
     }
 
     /** Returns whether the collection contains the row, with or without a tombstone. Blocks. */

@@ -71,17 +71,15 @@ final class VectorDataset implements Dataset {
         updates = new CollectionUpdates(collections, catalog);
         reads =
                 new CollectionReader(
-                        updates::catalog,
+                        new ViewRunner(updates::catalog, collections, resources),
                         collections,
-                        resources.searcher,
-                        resources.quantizedVectors,
-                        resources.searchPool);
+                        resources);
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 
     void openCollections(Map<CollectionId, Lsn> flushed) {
         collections.deleteOrphans(catalog());
-        for (CollectionRecord record : catalog().records()) {
+        for (CollectionRecord record : catalog().storedRecords()) {
             collections.open(record, flushed.getOrDefault(record.info().id(), Lsn.NONE));
         }
     }
@@ -177,9 +175,10 @@ final class VectorDataset implements Dataset {
             Function<CollectionId, @Nullable String> reasonOf) {
         var reasons =
                 new TreeMap<CollectionName, String>(Comparator.comparing(CollectionName::toString));
-        for (CollectionInfo info : catalog().collections()) {
+        for (CollectionRecord record : catalog().storedRecords()) {
+            CollectionInfo info = record.info(); // A blob companion has its owner's name.
             String reason = reasonOf.apply(info.id());
-            if (reason != null) reasons.put(info.name(), reason);
+            if (reason != null) reasons.putIfAbsent(info.name(), reason);
         }
         return reasons;
     }

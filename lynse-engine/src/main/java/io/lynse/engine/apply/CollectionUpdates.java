@@ -1,5 +1,7 @@
 package io.lynse.engine.apply;
 
+import io.lynse.engine.blob.BlobWriter;
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.collection.Collection;
@@ -11,19 +13,23 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.Dataset;
-import io.lynse.storage.dataset.StoredCollection;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.storage.entry.ApplyResult.DatabaseChanged;
 import io.lynse.storage.entry.ApplyResult.KeyClaimed;
 import io.lynse.storage.entry.ApplyResult.Rejected;
 import io.lynse.storage.entry.ApplyResult.Result;
+import io.lynse.storage.entry.ApplyResult.RowsChanged;
 import io.lynse.storage.entry.ApplyResult.RowsCompacted;
 import io.lynse.storage.entry.ApplyResult.RowsMarked;
 import io.lynse.storage.entry.ApplyResult.RowsWritten;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Applies entries to the catalog and to the vector collections. Only the apply thread changes them;
@@ -48,13 +54,20 @@ public final class CollectionUpdates {
         return switch (entry) {
             case VectorOperation.WriteRows _,
                     VectorOperation.MarkRows _,
-                    VectorOperation.Compact _ ->
+                    VectorOperation.Compact _,
+                    VectorOperation.AttachVectors _,
+                    VectorOperation.DeleteMatching _,
+                    VectorOperation.DeleteBlob _ ->
                     apply(lsn, entry);
+            // Without a companion, the entry was rejected or its collection has been dropped.
+            case VectorOperation.WriteBlob blob ->
+                    hasBlobs(blob.id()) ? apply(lsn, entry) : new Rejected(notFound(blob.id()));
             case VectorOperation.CreateDatabase _,
                     VectorOperation.DropDatabase _,
                     VectorOperation.CreateCollection _,
                     VectorOperation.DropCollection _,
                     VectorOperation.UpdateCollection _,
+                    VectorOperation.DefineVectorField _,
                     VectorOperation.ClaimKey _,
                     VectorOperation.ComputeChecksum _,
                     VectorOperation.Malformed _ ->
@@ -63,6 +76,8 @@ public final class CollectionUpdates {
     }
 
     public Result apply(Lsn lsn, VectorOperation entry) {
+        if (entry instanceof VectorOperation.AttachmentLevel)
+            catalog = catalog.withAttachmentsUsed();
         try {
             return switch (entry) {
                 case VectorOperation.WriteRows(var id, var batch, var clock) ->
@@ -77,6 +92,22 @@ public final class CollectionUpdates {
                     yield new RowsCompacted(
                             collection.hasApplied(lsn) ? 0 : collection.compact(lsn));
                 }
+                case VectorOperation.AttachVectors(var id, var batch, var stored) -> {
+                    Collection collection = collections.get(id);
+                    if (!collection.hasApplied(lsn)) collection.attach(lsn, batch, stored);
+                    yield new RowsChanged(batch.ids().size());
+                }
+                case VectorOperation.DeleteMatching(var id, var ids, var where) -> {
+                    Collection collection = collections.get(id);
+                    yield new RowsChanged(
+                            collection.hasApplied(lsn)
+                                    ? 0
+                                    : collection.deleteMatching(lsn, ids, where));
+                }
+                case VectorOperation.DefineVectorField define -> defineVectorField(define);
+                case VectorOperation.WriteBlob(var id, var key, var content) ->
+                        writeBlob(lsn, id, key, content);
+                case VectorOperation.DeleteBlob(var id, var key) -> deleteBlob(lsn, id, key);
                 case VectorOperation.ClaimKey(var ids) -> new KeyClaimed(ids);
                 // A checksum entry changes no state.
                 case VectorOperation.ComputeChecksum() -> new DatabaseChanged();
@@ -114,6 +145,60 @@ public final class CollectionUpdates {
         return new RowsWritten(ids);
     }
 
+    private Result defineVectorField(VectorOperation.DefineVectorField define) {
+        CollectionRecord record = record(define.id());
+        VectorField field = define.field();
+        VectorField existing = record.vectorField(field.name());
+        if (existing == null && record.vectorFields().size() >= VectorField.FIELDS_MAX) {
+            throw invalid(
+                    "field_name",
+                    "Invalid argument: a collection cannot have more than "
+                            + VectorField.FIELDS_MAX
+                            + " vector fields");
+        }
+        if (existing != null) {
+            VectorField expected =
+                    existing.withIndex(
+                            define.replaceIndex() ? field.indexMode() : existing.indexMode(),
+                            field.parameters());
+            if (!expected.equals(field)) {
+                throw invalid(
+                        "field_name",
+                        "Invalid argument: vector field '"
+                                + field.name()
+                                + "' already exists with a different configuration");
+            }
+        }
+        if (existing == null || define.replaceIndex())
+            catalog = catalog.with(record.withVectorField(field));
+        return new CollectionChanged(record.info());
+    }
+
+    private boolean hasBlobs(CollectionId id) {
+        CollectionRecord record = catalog.record(id);
+        return record != null && record.blobCompanion() != null;
+    }
+
+    private Result writeBlob(Lsn lsn, CollectionId id, String key, ByteBuffer content) {
+        if (!hasBlobs(id)) {
+            // A collection's data must be in entries after its creation, so the companion counts
+            // as created by the previous entry.
+            CollectionRecord owner = record(id).withBlobsAfter(new Lsn(lsn.value() - 1));
+            collections.open(Objects.requireNonNull(owner.blobCompanion()), Lsn.NONE);
+            catalog = catalog.with(owner);
+        }
+        Collection companion = collections.get(BlobCompanion.idFor(id));
+        if (!companion.hasApplied(lsn)) BlobWriter.write(companion, lsn, key, content);
+        return new RowsChanged(1);
+    }
+
+    private Result deleteBlob(Lsn lsn, CollectionId id, String key) {
+        if (record(id).blobCompanion() == null) return new RowsChanged(0);
+        Collection companion = collections.get(BlobCompanion.idFor(id));
+        boolean deleted = !companion.hasApplied(lsn) && BlobWriter.delete(companion, lsn, key);
+        return new RowsChanged(deleted ? 1 : 0);
+    }
+
     private Result createDatabase(String database) {
         if (!catalog.hasDatabase(database)) catalog = catalog.withDatabase(database);
         return new DatabaseChanged();
@@ -139,7 +224,7 @@ public final class CollectionUpdates {
         if (sameId != null && sameId.info().name().equals(name)) {
             return new CollectionChanged(sameId.info());
         }
-        if (sameId != null || !catalog.isUnused(id) || id.equals(StoredCollection.RESERVED_ID)) {
+        if (sameId != null || !catalog.isUnused(id) || !BlobCompanion.isOwnerId(id)) {
             throw new LynseException(
                     new LynseError.Conflict(
                             "collection id " + id + " is already assigned to another collection"));
@@ -191,10 +276,12 @@ public final class CollectionUpdates {
 
     private CollectionRecord record(CollectionId id) {
         CollectionRecord record = catalog.record(id);
-        if (record == null) {
-            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
-        }
+        if (record == null) throw new LynseException(notFound(id));
         return record;
+    }
+
+    private static LynseError notFound(CollectionId id) {
+        return new LynseError.NotFound("collection", id.toString());
     }
 
     private static LynseException invalid(String field, String reason) {

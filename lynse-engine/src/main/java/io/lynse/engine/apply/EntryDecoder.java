@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -112,8 +113,7 @@ public final class EntryDecoder {
             case DROP_COLLECTION -> {
                 var drop = parse(DropCollection.parser(), payload);
                 yield withWriteId(
-                        new VectorOperation.DropCollection(
-                                new CollectionId(drop.getCollectionId())),
+                        new VectorOperation.DropCollection(visibleId(drop.getCollectionId())),
                         drop.getWriteId());
             }
             case UPDATE_COLLECTION -> {
@@ -131,7 +131,7 @@ public final class EntryDecoder {
                 var rows = parse(MarkRows.parser(), payload);
                 yield new DecodedEntry(
                         new VectorOperation.MarkRows(
-                                new CollectionId(rows.getCollectionId()),
+                                visibleId(rows.getCollectionId()),
                                 Wire.ids(rows.getIds()),
                                 rows.getDeleted()),
                         WriteId.of(rows.getWriteId()),
@@ -140,7 +140,7 @@ public final class EntryDecoder {
             case COMPACT -> {
                 var compact = parse(Compact.parser(), payload);
                 yield withWriteId(
-                        new VectorOperation.Compact(new CollectionId(compact.getCollectionId())),
+                        new VectorOperation.Compact(visibleId(compact.getCollectionId())),
                         compact.getWriteId());
             }
             case CLAIM_KEY -> {
@@ -155,23 +155,28 @@ public final class EntryDecoder {
                 parse(SumRows.parser(), payload);
                 yield DecodedEntry.anonymous(new VectorOperation.ComputeChecksum());
             }
-            case ATTACH_VECTORS,
-                    DELETE_MATCHING,
-                    DEFINE_VECTOR_FIELD,
-                    WRITE_BLOB,
-                    DELETE_BLOB,
-                    APPEND_EVENTS,
-                    EXPIRE_BLOCKS,
-                    RECORD_REMOTE_BLOCK,
-                    SEAL_BLOCKS ->
+            case ATTACH_VECTORS -> AttachmentEntries.attachVectors(payload);
+            case DELETE_MATCHING -> AttachmentEntries.deleteMatching(payload);
+            case DEFINE_VECTOR_FIELD -> AttachmentEntries.defineVectorField(payload);
+            case WRITE_BLOB -> AttachmentEntries.writeBlob(payload);
+            case DELETE_BLOB -> AttachmentEntries.deleteBlob(payload);
+            case APPEND_EVENTS, EXPIRE_BLOCKS, RECORD_REMOTE_BLOCK, SEAL_BLOCKS ->
                     throw new IllegalArgumentException("not an entry of a vector collection");
             case ENTRY_TYPE_UNSPECIFIED, UNRECOGNIZED ->
                     throw new IllegalArgumentException("entry type is not set");
         };
     }
 
-    private static DecodedEntry withWriteId(VectorOperation entry, ByteString writeId) {
+    static DecodedEntry withWriteId(VectorOperation entry, ByteString writeId) {
         return new DecodedEntry(entry, WriteId.of(writeId), 0);
+    }
+
+    /** Rejects the ids of hidden collections, which no entry may address directly. */
+    static CollectionId visibleId(long value) {
+        var id = new CollectionId(value);
+        if (!BlobCompanion.isOwnerId(id))
+            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        return id;
     }
 
     private static VectorOperation createCollection(CreateCollection create) {

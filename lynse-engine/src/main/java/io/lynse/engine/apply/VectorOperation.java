@@ -1,16 +1,23 @@
 package io.lynse.engine.apply;
 
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.error.LynseError;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.Condition;
+import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.storage.entry.Operation;
 
 import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
 
 /** A decoded log entry that has passed all validation that needs no state. */
 public sealed interface VectorOperation extends Operation {
@@ -58,6 +65,31 @@ public sealed interface VectorOperation extends Operation {
 
     record Compact(CollectionId id) implements VectorOperation {}
 
+    /** An operation that a release without attachments cannot apply. */
+    sealed interface AttachmentLevel extends VectorOperation {}
+
+    /**
+     * Attaches sparse or named vectors to rows.
+     *
+     * @param stored the element type of the named field
+     */
+    record AttachVectors(CollectionId id, AttachmentBatch batch, ElementType stored)
+            implements AttachmentLevel {}
+
+    record DeleteMatching(CollectionId id, Ids ids, Condition where) implements AttachmentLevel {}
+
+    /**
+     * Creates a named vector field.
+     *
+     * @param replaceIndex whether an existing field that differs only in its index gets this index
+     */
+    record DefineVectorField(CollectionId id, VectorField field, boolean replaceIndex)
+            implements AttachmentLevel {}
+
+    record WriteBlob(CollectionId id, String key, ByteBuffer content) implements AttachmentLevel {}
+
+    record DeleteBlob(CollectionId id, String key) implements AttachmentLevel {}
+
     /**
      * Changes no data, but records its write id in the deduplication table.
      *
@@ -92,6 +124,10 @@ public sealed interface VectorOperation extends Operation {
             case WriteRows rows -> rows.id();
             case MarkRows rows -> rows.id();
             case Compact compact -> compact.id();
+            case AttachVectors attach -> attach.id();
+            case DeleteMatching delete -> delete.id();
+            case WriteBlob blob -> BlobCompanion.idFor(blob.id());
+            case DeleteBlob blob -> BlobCompanion.idFor(blob.id());
             default -> null;
         };
     }
@@ -100,9 +136,11 @@ public sealed interface VectorOperation extends Operation {
     default boolean needsDiskSpace() {
         return switch (this) {
             case WriteRows _, CreateDatabase _, CreateCollection _ -> true;
+            case AttachVectors _, DefineVectorField _, WriteBlob _ -> true;
             case UpdateCollection update -> update.index() != null && update.index().mode() != null;
             // These entries free space, immediately or later.
             case MarkRows _, Compact _, DropCollection _, DropDatabase _ -> false;
+            case DeleteMatching _, DeleteBlob _ -> false;
             // A claim precedes a write, which is checked separately.
             case ClaimKey _ -> false;
             case ComputeChecksum _, Malformed _ -> false;

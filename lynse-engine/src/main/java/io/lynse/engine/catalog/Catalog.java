@@ -3,6 +3,7 @@ package io.lynse.engine.catalog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 
 import java.util.List;
@@ -25,6 +26,12 @@ public interface Catalog {
      * does not exist.
      */
     IndexParameters indexParameters(CollectionId id);
+
+    /**
+     * Returns a collection's named vector fields, sorted by name. The list is empty if the
+     * collection does not exist.
+     */
+    List<VectorField> vectorFields(CollectionId id);
 
     /**
      * Returns the collections of one database, sorted by name. The list is empty if the database

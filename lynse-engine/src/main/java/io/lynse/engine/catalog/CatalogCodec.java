@@ -6,6 +6,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CatalogCollection;
@@ -14,7 +15,7 @@ import io.lynse.wire.v1.SkippedCollectionIds;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 
 /** Converts a {@link CatalogImage} to and from its fields in the catalog file. */
 public final class CatalogCodec {
@@ -23,7 +24,8 @@ public final class CatalogCodec {
 
     static void encode(CatalogImage catalog, CatalogState.Builder out) {
         out.setNextCollectionId(catalog.nextId()).addAllDatabases(catalog.databases());
-        for (CollectionRecord record : catalog.records()) out.addCollections(message(record));
+        out.setUsesAttachments(catalog.usesAttachments());
+        for (CollectionRecord record : catalog.storedRecords()) out.addCollections(message(record));
         for (SkippedIds.Range range : catalog.skippedIds().ranges()) {
             out.addSkippedCollectionIds(
                     SkippedCollectionIds.newBuilder().setStart(range.start()).setEnd(range.end()));
@@ -32,11 +34,20 @@ public final class CatalogCodec {
 
     /** Throws a {@link RuntimeException} if the message is not a valid catalog. */
     public static CatalogImage decode(CatalogState state) {
-        var records = new ArrayList<CollectionRecord>();
+        var records = new LinkedHashMap<CollectionId, CollectionRecord>();
         for (CatalogCollection each : state.getCollectionsList()) {
+            var id = new CollectionId(each.getCollectionId());
+            if (BlobCompanion.isCompanionId(id)) {
+                CollectionRecord owner = records.get(BlobCompanion.ownerOf(id));
+                if (owner == null)
+                    throw new IllegalArgumentException(
+                            "the blobs " + id + " belong to no collection");
+                records.put(owner.info().id(), owner.withBlobsAfter(new Lsn(each.getCreatedLsn())));
+                continue;
+            }
             var info =
                     new CollectionInfo(
-                            new CollectionId(each.getCollectionId()),
+                            id,
                             new CollectionName(each.getDatabase(), each.getCollection()),
                             each.getDimension(),
                             Wire.elementType(each.getElementType()),
@@ -44,12 +55,17 @@ public final class CatalogCodec {
                             each.hasIndexMode()
                                     ? IndexMode.parse(each.getIndexMode()).orElseThrow()
                                     : null);
-            records.add(
+            records.put(
+                    id,
                     new CollectionRecord(
                             info,
                             parameters(info.indexMode(), each.getIndexParameters()),
                             new Lsn(each.getCreatedLsn()),
-                            new Lsn(each.getDimensionLsn())));
+                            new Lsn(each.getDimensionLsn()),
+                            each.getVectorFieldsList().stream()
+                                    .map(EntryWire::vectorField)
+                                    .toList(),
+                            Lsn.NONE));
         }
         var skipped =
                 new SkippedIds(
@@ -59,8 +75,13 @@ public final class CatalogCodec {
                                                 new SkippedIds.Range(
                                                         range.getStart(), range.getEnd()))
                                 .toList());
-        return CatalogImage.of(
-                state.getDatabasesList(), records, state.getNextCollectionId(), skipped);
+        CatalogImage image =
+                CatalogImage.of(
+                        state.getDatabasesList(),
+                        records.values(),
+                        state.getNextCollectionId(),
+                        skipped);
+        return state.getUsesAttachments() ? image.withAttachmentsUsed() : image;
     }
 
     private static CatalogCollection message(CollectionRecord record) {
@@ -79,6 +100,7 @@ public final class CatalogCodec {
         if (description != null) out.setDescription(description);
         IndexMode mode = info.indexMode();
         if (mode != null) out.setIndexMode(mode.text());
+        record.vectorFields().forEach(field -> out.addVectorFields(EntryWire.vectorField(field)));
         return out.build();
     }
 

@@ -3,6 +3,7 @@ package io.lynse.engine.catalog;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.StoredCollection;
@@ -10,6 +11,7 @@ import io.lynse.wire.v1.CatalogState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -28,20 +30,24 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                     new TreeMap<>(),
                     new TreeMap<>(CatalogImage::compare),
                     1,
-                    SkippedIds.NONE);
+                    SkippedIds.NONE,
+                    false);
 
     private final SortedSet<String> databases;
     private final TreeMap<Long, CollectionRecord> byId;
     private final TreeMap<CollectionName, CollectionRecord> byName;
     private final long nextId;
     private final SkippedIds skipped;
+    private final boolean usesAttachments;
 
     private CatalogImage(
             SortedSet<String> databases,
             TreeMap<Long, CollectionRecord> byId,
             TreeMap<CollectionName, CollectionRecord> byName,
             long nextId,
-            SkippedIds skipped) {
+            SkippedIds skipped,
+            boolean usesAttachments) {
+        this.usesAttachments = usesAttachments;
         this.databases = databases;
         this.byId = byId;
         this.byName = byName;
@@ -60,7 +66,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
                         new TreeMap<>(),
                         new TreeMap<>(CatalogImage::compare),
                         nextId,
-                        skipped);
+                        skipped,
+                        false);
         for (CollectionRecord record : records) image = image.with(record);
         return image;
     }
@@ -105,14 +112,17 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
 
     @Override
     public List<StoredCollection> storedCollections() {
-        return records().stream()
+        return storedRecords().stream()
                 .map(record -> new StoredCollection(record.info().id(), record.created()))
                 .toList();
     }
 
     @Override
     public Optional<CollectionInfo> describe(CollectionId id) {
-        return byId(id);
+        if (!BlobCompanion.isCompanionId(id)) return byId(id);
+        return Optional.ofNullable(record(BlobCompanion.ownerOf(id)))
+                .map(CollectionRecord::blobCompanion)
+                .map(CollectionRecord::info);
     }
 
     @Override
@@ -120,8 +130,37 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
         CatalogCodec.encode(this, out);
     }
 
-    public Collection<CollectionRecord> records() {
-        return byId.values();
+    @Override
+    public List<VectorField> vectorFields(CollectionId id) {
+        CollectionRecord record = record(id);
+        return record == null ? List.of() : record.vectorFields();
+    }
+
+    /**
+     * Returns everything that has a directory, in id order: the collections and their blob
+     * companions.
+     */
+    public List<CollectionRecord> storedRecords() {
+        var stored = new ArrayList<>(byId.values());
+        for (CollectionRecord record : byId.values()) {
+            CollectionRecord companion = record.blobCompanion();
+            if (companion != null) stored.add(companion);
+        }
+        return stored;
+    }
+
+    /** Returns whether the data may contain anything that needs {@code FormatLevel.ATTACHMENTS}. */
+    boolean usesAttachments() {
+        return usesAttachments;
+    }
+
+    /**
+     * Returns an image whose file is refused by a release without attachments. This is permanent.
+     */
+    public CatalogImage withAttachmentsUsed() {
+        return usesAttachments
+                ? this
+                : new CatalogImage(databases, byId, byName, nextId, skipped, true);
     }
 
     public @Nullable CollectionRecord record(CollectionId id) {
@@ -145,14 +184,14 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
     public CatalogImage withDatabase(String database) {
         var updated = new TreeSet<>(databases);
         updated.add(database);
-        return new CatalogImage(updated, byId, byName, nextId, skipped);
+        return new CatalogImage(updated, byId, byName, nextId, skipped, usesAttachments);
     }
 
     /** Removes a database, which must have no collections. */
     public CatalogImage withoutDatabase(String database) {
         var updated = new TreeSet<>(databases);
         updated.remove(database);
-        return new CatalogImage(updated, byId, byName, nextId, skipped);
+        return new CatalogImage(updated, byId, byName, nextId, skipped, usesAttachments);
     }
 
     /** Adds or replaces a collection. Its id is never reused. */
@@ -182,7 +221,8 @@ public final class CatalogImage implements Catalog, DatasetCatalog {
             CollectionId used) {
         long id = used.value();
         SkippedIds stillSkipped = id < nextId ? skipped.without(id) : skipped.with(nextId, id);
-        return new CatalogImage(databases, ids, names, Math.max(nextId, id + 1), stillSkipped);
+        return new CatalogImage(
+                databases, ids, names, Math.max(nextId, id + 1), stillSkipped, usesAttachments);
     }
 
     private TreeMap<CollectionName, CollectionRecord> names() {

@@ -1,11 +1,17 @@
 package io.lynse.engine.catalog;
 
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.ElementType;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * The catalog record of a collection.
@@ -14,9 +20,65 @@ import org.jspecify.annotations.Nullable;
  * @param created the entry that created the collection
  * @param dimensionFixed the entry whose insert set the dimension, or {@link Lsn#NONE} if the
  *     dimension was declared or is still unknown
+ * @param vectorFields the named vector fields, which are kept sorted by name
+ * @param blobsAfter the entry before the first blob write, or {@link Lsn#NONE} if there was no such
+ *     write
  */
 public record CollectionRecord(
-        CollectionInfo info, IndexParameters indexParameters, Lsn created, Lsn dimensionFixed) {
+        CollectionInfo info,
+        IndexParameters indexParameters,
+        Lsn created,
+        Lsn dimensionFixed,
+        List<VectorField> vectorFields,
+        Lsn blobsAfter) {
+
+    public CollectionRecord {
+        vectorFields =
+                vectorFields.stream().sorted(Comparator.comparing(VectorField::name)).toList();
+    }
+
+    /** Creates a record without vector fields and blobs. */
+    public CollectionRecord(
+            CollectionInfo info, IndexParameters indexParameters, Lsn created, Lsn dimensionFixed) {
+        this(info, indexParameters, created, dimensionFixed, List.of(), Lsn.NONE);
+    }
+
+    /**
+     * Returns the record of the hidden collection that stores the blobs, or null if there is none.
+     */
+    public @Nullable CollectionRecord blobCompanion() {
+        if (blobsAfter.equals(Lsn.NONE)) return null;
+        var companion =
+                new CollectionInfo(
+                        BlobCompanion.idFor(info.id()),
+                        info.name(),
+                        1,
+                        ElementType.FLOAT32,
+                        null,
+                        null);
+        return new CollectionRecord(companion, IndexParameters.NONE, blobsAfter, Lsn.NONE);
+    }
+
+    public CollectionRecord withBlobsAfter(Lsn lsn) {
+        return new CollectionRecord(
+                info, indexParameters, created, dimensionFixed, vectorFields, lsn);
+    }
+
+    public @Nullable VectorField vectorField(String name) {
+        return vectorFields.stream()
+                .filter(field -> field.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Adds a field, or replaces the field with the same name. */
+    public CollectionRecord withVectorField(VectorField field) {
+        var fields = new ArrayList<>(vectorFields);
+        fields.removeIf(other -> other.name().equals(field.name()));
+        fields.add(field);
+        return new CollectionRecord(
+                info, indexParameters, created, dimensionFixed, fields, blobsAfter);
+    }
 
     /**
      * Returns the dimension against which an entry is validated, so that a replayed entry is
@@ -37,7 +99,9 @@ public record CollectionRecord(
                         info.indexMode()),
                 indexParameters,
                 created,
-                lsn);
+                lsn,
+                vectorFields,
+                blobsAfter);
     }
 
     public CollectionRecord withDescription(String description) {
@@ -51,7 +115,9 @@ public record CollectionRecord(
                         info.indexMode()),
                 indexParameters,
                 created,
-                dimensionFixed);
+                dimensionFixed,
+                vectorFields,
+                blobsAfter);
     }
 
     public CollectionRecord withIndex(@Nullable IndexMode mode, IndexParameters parameters) {
@@ -65,6 +131,8 @@ public record CollectionRecord(
                         mode),
                 parameters,
                 created,
-                dimensionFixed);
+                dimensionFixed,
+                vectorFields,
+                blobsAfter);
     }
 }

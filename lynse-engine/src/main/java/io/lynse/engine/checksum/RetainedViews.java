@@ -1,15 +1,15 @@
 package io.lynse.engine.checksum;
 
-import io.lynse.engine.catalog.Catalog;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
-import io.lynse.model.CollectionInfo;
 import io.lynse.storage.dataset.Dataset;
+import io.lynse.storage.dataset.DatasetCatalog;
 import io.lynse.storage.dataset.RowChecksum;
 import io.lynse.storage.dataset.StateChecksum;
+import io.lynse.storage.dataset.StoredCollection;
 
 import org.apache.lucene.index.CorruptIndexException;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +34,11 @@ public final class RetainedViews implements Dataset.ChecksumView {
 
     /** Retains the views, on the apply thread. Returns null if a collection is unavailable. */
     public static @Nullable RetainedViews retain(
-            Catalog catalog, OpenCollections collections, RowChecksums sums) {
+            DatasetCatalog catalog, OpenCollections collections, RowChecksums sums) {
         var retained = new RetainedViews(sums);
         try {
-            for (CollectionInfo info : catalog.collections()) {
-                Collection collection = collections.getForRead(info.id());
+            for (StoredCollection stored : catalog.storedCollections()) {
+                Collection collection = collections.getForRead(stored.id());
                 retained.views.put(collection, collection.view());
             }
             return retained;

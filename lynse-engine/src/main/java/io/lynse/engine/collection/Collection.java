@@ -297,7 +297,26 @@ public final class Collection implements AutoCloseable {
      * @throws CollectionUnavailableException if the collection is or becomes unavailable
      */
     public Ids write(Lsn lsn, RowBatch batch, long clock) {
-        return state.write(lsn, batch, clock);
+        return state.write(lsn, batch, clock, Ids.NONE);
+    }
+
+    /** Writes a batch and then sets tombstones, as one entry. See {@link #write}. */
+    public void writeAndDelete(Lsn lsn, RowBatch batch, long clock, Ids deleted) {
+        state.write(lsn, batch, clock, deleted);
+    }
+
+    /** A read that decides how an entry is applied. */
+    public interface Inspection<T> {
+        T read(ReadView view) throws IOException;
+    }
+
+    /**
+     * Reads the applied state on the apply thread.
+     *
+     * @throws CollectionUnavailableException if the collection is unavailable or the read fails
+     */
+    public <T> T inspect(Inspection<T> inspection) {
+        return state.apply(applied(), () -> inspection.read(state.latest()));
     }
 
     /**

@@ -141,8 +141,8 @@ final class CollectionState implements FlushCycle.Owner {
         }
     }
 
-    /** See {@link Collection#write}. */
-    Ids write(Lsn lsn, RowBatch batch, long clock) {
+    /** See {@link Collection#writeAndDelete}. */
+    Ids write(Lsn lsn, RowBatch batch, long clock, Ids deleted) {
         long bytes = RowTable.estimateBytes(batch, elementType);
         flushScheduler.budget().awaitCapacity(bytes);
         return apply(
@@ -161,9 +161,12 @@ final class CollectionState implements FlushCycle.Owner {
                                         view.counts());
                         publish(); // Publish the new table's layers.
                     }
-                    return bypassesMemtable(bytes, table.keptAttachmentBytes(batch))
-                            ? segmentWriter.writeThrough(flushAll(table), batch, clock)
-                            : table.write(batch, clock);
+                    Ids written =
+                            bypassesMemtable(bytes, table.keptAttachmentBytes(batch))
+                                    ? segmentWriter.writeThrough(flushAll(table), batch, clock)
+                                    : table.write(batch, clock);
+                    table.setTombstones(deleted, true);
+                    return written;
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.lynse.engine.collection;
 
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.flush.FlushScheduler;
@@ -129,7 +130,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
      */
     public Lsn reopenAfterDiskFull(CatalogImage catalog, Lsn applied) {
         Lsn lowest = applied;
-        for (CollectionRecord record : catalog.records()) {
+        for (CollectionRecord record : catalog.storedRecords()) {
             CollectionId id = record.info().id();
             Collection previous = open.get(id);
             FailedCollection unavailable = failed.get(id);
@@ -210,8 +211,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     }
 
     /**
-     * Closes a dropped collection. {@link #deleteDroppedDirectories} deletes its directory once the
-     * catalog on disk includes the drop.
+     * Closes a dropped collection and its blob companion. {@link #deleteDroppedDirectories} deletes
+     * its directory once the catalog on disk includes the drop.
      */
     public void drop(CollectionRecord record, Lsn lsn) {
         CollectionId id = record.info().id();
@@ -219,6 +220,8 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
         if (previous != null) previous.close();
         failed.remove(id);
         dropped.add(new Dropped(record.created(), lsn, directory(id)));
+        CollectionRecord companion = record.blobCompanion();
+        if (companion != null) drop(companion, lsn);
     }
 
     @Override
@@ -248,7 +251,7 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
     public void deleteOrphans(CatalogImage persisted) {
         if (!Files.isDirectory(root)) return;
         Set<String> known =
-                persisted.records().stream()
+                persisted.storedRecords().stream()
                         .map(record -> record.info().id().toString())
                         .collect(Collectors.toSet());
         try (Stream<Path> directories = Files.list(root)) {
@@ -338,7 +341,11 @@ public final class OpenCollections implements DatasetFiles, AutoCloseable {
 
     /** Returns the collections whose checksums are still being verified. */
     public List<CollectionId> verifying() {
-        return open.values().stream().filter(Collection::isVerifying).map(Collection::id).toList();
+        return open.values().stream()
+                .filter(Collection::isVerifying)
+                .map(each -> BlobCompanion.ownerOf(each.id()))
+                .distinct()
+                .toList();
     }
 
     /** Verifies the checksums of the large collections in the background, one at a time. */

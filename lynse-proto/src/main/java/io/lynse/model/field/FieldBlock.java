@@ -61,6 +61,16 @@ public final class FieldBlock {
     }
 
     /**
+     * Wraps records without validating or copying them.
+     *
+     * @param records the records, from index 0 to the limit
+     * @param starts the offset of each record, followed by the end offset
+     */
+    public static FieldBlock trusted(ByteBuffer records, int[] starts) {
+        return new FieldBlock(records, starts);
+    }
+
+    /**
      * Encodes the given fields.
      *
      * @param fields one element per row; null if the row's fields are absent

@@ -1,16 +1,21 @@
 package io.lynse.shard.entry;
 
 import io.lynse.engine.apply.EntryDecoder;
+import io.lynse.engine.apply.VectorOperation.AttachVectors;
 import io.lynse.engine.apply.VectorOperation.ClaimKey;
 import io.lynse.engine.apply.VectorOperation.Compact;
 import io.lynse.engine.apply.VectorOperation.ComputeChecksum;
 import io.lynse.engine.apply.VectorOperation.CreateCollection;
 import io.lynse.engine.apply.VectorOperation.CreateDatabase;
+import io.lynse.engine.apply.VectorOperation.DefineVectorField;
+import io.lynse.engine.apply.VectorOperation.DeleteBlob;
+import io.lynse.engine.apply.VectorOperation.DeleteMatching;
 import io.lynse.engine.apply.VectorOperation.DropCollection;
 import io.lynse.engine.apply.VectorOperation.DropDatabase;
 import io.lynse.engine.apply.VectorOperation.Malformed;
 import io.lynse.engine.apply.VectorOperation.MarkRows;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
+import io.lynse.engine.apply.VectorOperation.WriteBlob;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
@@ -98,7 +103,13 @@ public final class EntryValidator {
                     throw invalid("ids", "an upsert requires ids");
                 }
             }
-            case MarkRows _, ClaimKey _ -> requireWriteId(writeId);
+            case MarkRows _,
+                    ClaimKey _,
+                    AttachVectors _,
+                    DeleteMatching _,
+                    WriteBlob _,
+                    DeleteBlob _ ->
+                    requireWriteId(writeId);
             case ComputeChecksum _ ->
                     throw invalid("entry_type", "only the primary may append a checksum entry");
             case DropDatabase(String database, _) -> Names.database(database);
@@ -106,6 +117,7 @@ public final class EntryValidator {
                     CreateCollection _,
                     DropCollection _,
                     UpdateCollection _,
+                    DefineVectorField _,
                     Compact _ -> {}
         }
     }

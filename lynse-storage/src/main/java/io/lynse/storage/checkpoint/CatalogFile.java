@@ -34,7 +34,8 @@ import java.util.zip.CRC32C;
  * <pre>
  * byte size
  *    0    8  "LYNSECAT"
- *    8    4  format version: 2 if the reserved collection exists, otherwise 1
+ *    8    4  format version: 3 if attachments were used, else 2 if the reserved
+ *            collection exists, else 1
  *   12    4  CRC32C of the remaining bytes
  *   16    n  CatalogState message
  * </pre>
@@ -71,6 +72,8 @@ public final class CatalogFile {
     private static final int VERSION = 1;
     // A build that ignored the reserved collection would delete its files as orphans.
     private static final int VERSION_WITH_RESERVED_COLLECTION = 2;
+    // A build without attachments would drop them from every row that it rewrites.
+    private static final int VERSION_WITH_ATTACHMENTS = 3;
     private static final int HEADER_BYTES = 16;
 
     private final Path file;
@@ -112,20 +115,19 @@ public final class CatalogFile {
                         .setLargestStamp(state.largestStamp())
                         .setLogFromLsn(logFrom.value());
         state.catalog().writeTo(out);
-        int version = VERSION;
         for (CatalogCollection.Builder each : out.getCollectionsBuilderList()) {
             var id = new CollectionId(each.getCollectionId());
-            if (id.equals(StoredCollection.RESERVED_ID)) version = VERSION_WITH_RESERVED_COLLECTION;
             each.setFoldedLsn(flushedLsn.apply(id).value()).setCommitGeneration(commit.apply(id));
         }
         applied.deduplicationTable()
                 .results()
                 .forEach(each -> out.addRemembered(CachedResultCodec.encode(each)));
         applied.deduplicationTable().duplicates().forEach(lsn -> out.addRepeats(lsn.value()));
-        byte[] body = out.build().toByteArray();
+        CatalogState message = out.build();
+        byte[] body = message.toByteArray();
         ByteBuffer content =
                 ByteBuffer.allocate(HEADER_BYTES + body.length).order(ByteOrder.LITTLE_ENDIAN);
-        return content.put(MAGIC).putInt(version).putInt(crc(body)).put(body).array();
+        return content.put(MAGIC).putInt(versionOf(message)).putInt(crc(body)).put(body).array();
     }
 
     /**
@@ -159,35 +161,52 @@ public final class CatalogFile {
         ByteBuffer header =
                 ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).position(MAGIC.length);
         int version = header.getInt();
-        int versionMax =
-                format.storesReservedCollection() ? VERSION_WITH_RESERVED_COLLECTION : VERSION;
-        if (version < VERSION || version > versionMax) {
+        if (version < VERSION || version > VERSION_WITH_ATTACHMENTS) {
             throw new StorageOpenException(
                     "the catalog "
                             + file
                             + " has format version "
                             + version
                             + ", but this build supports version "
-                            + versionMax
+                            + VERSION_WITH_ATTACHMENTS
                             + "; run a newer version of Lynse");
         }
         byte[] body = Arrays.copyOfRange(content, HEADER_BYTES, content.length);
         if (header.getInt() != crc(body)) throw corrupt("checksum mismatch");
+        CatalogState state;
         try {
-            CatalogState state = CatalogState.parseFrom(body);
-            // The checksum does not cover the version.
-            if (version == VERSION
-                    && state.getCollectionsList().stream()
-                            .anyMatch(
-                                    each ->
-                                            each.getCollectionId()
-                                                    == StoredCollection.RESERVED_ID.value())) {
-                throw new IllegalArgumentException("version 1 cannot list the reserved collection");
-            }
-            return content(state);
-        } catch (InvalidProtocolBufferException | RuntimeException invalid) {
+            state = CatalogState.parseFrom(body);
+        } catch (InvalidProtocolBufferException invalid) {
             throw corrupt(String.valueOf(invalid.getMessage()));
         }
+        // The checksum does not cover the version.
+        if (version != versionOf(state))
+            throw corrupt("the content does not have format version " + version);
+        if (hasReservedCollection(state) && !format.storesReservedCollection()) {
+            throw new StorageOpenException(
+                    "the catalog "
+                            + file
+                            + " has format version "
+                            + version
+                            + " and lists log streams, which this build does not support; run a"
+                            + " newer version of Lynse");
+        }
+        try {
+            return content(state);
+        } catch (RuntimeException invalid) {
+            throw corrupt(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** Returns the oldest version that can represent the content. */
+    private static int versionOf(CatalogState state) {
+        if (state.getUsesAttachments()) return VERSION_WITH_ATTACHMENTS;
+        return hasReservedCollection(state) ? VERSION_WITH_RESERVED_COLLECTION : VERSION;
+    }
+
+    private static boolean hasReservedCollection(CatalogState state) {
+        return state.getCollectionsList().stream()
+                .anyMatch(each -> each.getCollectionId() == StoredCollection.RESERVED_ID.value());
     }
 
     /** Durably deletes the file if it exists. */

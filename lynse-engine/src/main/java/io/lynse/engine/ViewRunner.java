@@ -1,0 +1,129 @@
+package io.lynse.engine;
+
+import io.lynse.engine.catalog.CatalogImage;
+import io.lynse.engine.catalog.CollectionRecord;
+import io.lynse.engine.collection.Collection;
+import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.filter.FilterCache;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.search.ComputePool;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+
+import org.apache.lucene.index.CorruptIndexException;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+
+/** Runs reads on one retained view of a collection, and evaluates their filters. Thread-safe. */
+final class ViewRunner {
+
+    /**
+     * Estimated heap bytes per character of a filter while it is parsed: the tokens and the syntax
+     * tree.
+     */
+    private static final long CONDITION_BYTES_PER_CHAR = 256;
+
+    private final Supplier<CatalogImage> catalog;
+    private final OpenCollections collections;
+    private final ComputePool pool;
+    private final FilterCache filters;
+
+    ViewRunner(
+            Supplier<CatalogImage> catalog,
+            OpenCollections collections,
+            EngineResources resources) {
+        this.catalog = catalog;
+        this.collections = collections;
+        this.pool = resources.searchPool;
+        this.filters = new FilterCache();
+    }
+
+    FilteredRows scope(
+            ReadView view, @Nullable Condition where, RequestMemory memory, Deadline deadline) {
+        if (where == null) return FilteredRows.all(view);
+        long parseBytes = CONDITION_BYTES_PER_CHAR * where.text().length();
+        // One bit per row, held until the request ends.
+        long bitsetBytes = view.parts().stream().mapToLong(ViewPart::size).sum() / Byte.SIZE;
+        memory.countHeap(parseBytes + bitsetBytes);
+        try {
+            return runOnPool(view, () -> filters.select(view, where, deadline));
+        } finally {
+            memory.uncountHeap(parseBytes);
+        }
+    }
+
+    interface RowsFunction<T> {
+        T apply(FilteredRows rows) throws IOException;
+    }
+
+    /** Evaluates a filter and passes its rows to a function, both on the pool. */
+    <T> T readMatching(
+            CollectionId id,
+            @Nullable Condition where,
+            RequestMemory memory,
+            Deadline deadline,
+            RowsFunction<T> function) {
+        return withView(
+                id,
+                (info, view) -> {
+                    FilteredRows rows = scope(view, where, memory, deadline);
+                    return runOnPool(view, () -> function.apply(rows));
+                });
+    }
+
+    interface ViewFunction<T> {
+        T apply(CollectionInfo info, ReadView view);
+    }
+
+    <T> T withView(CollectionId id, ViewFunction<T> function) {
+        return withView(record(id).info(), function);
+    }
+
+    CollectionRecord record(CollectionId id) {
+        CollectionRecord record = catalog.get().record(id);
+        if (record == null)
+            throw new LynseException(new LynseError.NotFound("collection", id.toString()));
+        return record;
+    }
+
+    <T> T withView(CollectionInfo info, ViewFunction<T> function) {
+        Collection collection = collections.getForRead(info.id());
+        ReadView view = collection.view();
+        try {
+            return function.apply(info, view);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause() instanceof CorruptIndexException corruption
+                    ? collection.reportCorruption(corruption)
+                    : failed;
+        } finally {
+            release(view);
+        }
+    }
+
+    /** Runs a read on a pool thread and waits for the result. */
+    <T> T runOnPool(ReadView view, ReadView.ReadTask<T> task) {
+        List<Callable<T>> tasks = List.of(() -> view.runRetained(task));
+        return pool.invokeAll(tasks).getFirst();
+    }
+
+    private static void release(ReadView view) {
+        try {
+            view.close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(
+                    "cannot close the files of a view: " + failure.getMessage(), failure);
+        }
+    }
+}

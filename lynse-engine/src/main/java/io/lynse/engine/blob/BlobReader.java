@@ -1,0 +1,124 @@
+package io.lynse.engine.blob;
+
+import io.lynse.engine.memtable.MemtableView;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.row.RowDocument;
+import io.lynse.engine.row.RowKey;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.blob.BlobRange;
+
+import org.apache.lucene.index.CorruptIndexException;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.StringHelper;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Reads blobs from a retained view of a companion collection. See {@link BlobChunks} for the
+ * format.
+ */
+public final class BlobReader {
+
+    private static final BytesRef FIRST_ROWS = RowKey.ofText(BlobChunks.FIRST_PREFIX);
+
+    private BlobReader() {}
+
+    /**
+     * Returns a part of a blob, or empty if the key has no blob or an empty one.
+     *
+     * @throws LynseException InvalidArgument if the offset lies beyond the end
+     */
+    public static Optional<ByteBuffer> read(
+            ReadView view, String key, BlobRange range, RequestMemory memory) throws IOException {
+        var chunks = new BlobChunks(view);
+        byte[] first = chunks.read(key, 0);
+        int length = first == null ? 0 : BlobChunks.blobLength(first);
+        if (length == 0) return Optional.empty();
+        if (range.offset() > length) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "offset",
+                            "Invalid argument: blob offset "
+                                    + range.offset()
+                                    + " exceeds length "
+                                    + length));
+        }
+        ByteBuffer out = memory.allocate(Math.min(range.length(), length - range.offset()));
+        while (out.hasRemaining()) {
+            int position = (int) range.offset() + out.position();
+            int index = position / BlobChunks.CHUNK_BYTES;
+            byte[] chunk = index == 0 ? first : chunks.read(key, index);
+            if (chunk == null || BlobChunks.blobLength(chunk) != length) {
+                throw new CorruptIndexException(
+                        "chunk " + index + " of a blob is missing", view.reader().toString());
+            }
+            int from = BlobChunks.HEADER_BYTES + position % BlobChunks.CHUNK_BYTES;
+            out.put(chunk, from, Math.min(out.remaining(), chunk.length - from));
+        }
+        return Optional.of(out.flip());
+    }
+
+    /**
+     * Returns at most {@code limit} keys, in the order of their UTF-8 bytes.
+     *
+     * @param after the key after which the list starts, or null to start at the first key
+     */
+    public static List<String> keys(ReadView view, @Nullable String after, int limit)
+            throws IOException {
+        BytesRef start =
+                RowKey.ofText(BlobChunks.FIRST_PREFIX + Objects.requireNonNullElse(after, ""));
+        var smallest = new TreeSet<BytesRef>();
+        for (SegmentView segment : view.segments()) addKeys(segment, start, limit, smallest);
+        for (MemtableView memtable : view.memtables()) {
+            PartRows rows = memtable.rows();
+            for (int row = 0; row < memtable.size(); row++) {
+                if (!memtable.isLive(row)) continue;
+                BytesRef id = rows.key(row);
+                if (StringHelper.startsWith(id, FIRST_ROWS) && id.compareTo(start) > 0)
+                    offer(id, limit, smallest);
+            }
+        }
+        return smallest.stream()
+                .map(id -> RowKey.id(id).toString().substring(BlobChunks.FIRST_PREFIX.length()))
+                .toList();
+    }
+
+    private static void addKeys(
+            SegmentView segment, BytesRef start, int limit, TreeSet<BytesRef> smallest)
+            throws IOException {
+        Terms terms = segment.reader().terms(RowDocument.ID);
+        if (terms == null) return;
+        TermsEnum ids = terms.iterator();
+        if (ids.seekCeil(start) == TermsEnum.SeekStatus.END) return;
+        PostingsEnum docs = null;
+        for (BytesRef id = ids.term();
+                id != null && StringHelper.startsWith(id, FIRST_ROWS);
+                id = ids.next()) {
+            if (id.equals(start)) continue;
+            docs = ids.postings(docs, PostingsEnum.NONE);
+            while (docs.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+                if (segment.isLive(docs.docID()) && !offer(id, limit, smallest)) return;
+            }
+        }
+    }
+
+    /** Adds an id to the smallest ones, and returns whether it is among them. */
+    private static boolean offer(BytesRef id, int limit, TreeSet<BytesRef> smallest) {
+        smallest.add(BytesRef.deepCopyOf(id));
+        return smallest.size() <= limit || !smallest.removeLast().equals(id);
+    }
+}
