@@ -1,7 +1,10 @@
 package io.lynse.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.flush.FlushPhase;
@@ -11,13 +14,17 @@ import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.hnsw.IndexScheduler;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
+import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.OrderStamp;
@@ -27,9 +34,15 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
 
 import org.jspecify.annotations.Nullable;
@@ -59,19 +72,38 @@ class OldViewsPropertyTest {
     private static final int STEPS = 400;
     private static final Metric[] METRICS = {Metric.IP, Metric.L2, Metric.COSINE, Metric.L1};
 
-    private record RetainedView(ReadView view, NaiveCollection model) {}
+    private static final List<VectorField> FIELDS =
+            List.of(
+                    new VectorField(
+                            "wide",
+                            5,
+                            ElementType.FLOAT32,
+                            IndexMode.DEFAULT,
+                            IndexParameters.NONE),
+                    new VectorField(
+                            "half",
+                            3,
+                            ElementType.FLOAT16,
+                            IndexMode.DEFAULT,
+                            IndexParameters.NONE));
+
+    private record RetainedView(
+            ReadView view, NaiveCollection model, NaiveAttachments attachments) {}
 
     @TempDir Path directory;
 
     private final NaiveCollection model = new NaiveCollection();
+    private final NaiveAttachments attachments = new NaiveAttachments();
+    private final RowChecksums checksums = new RowChecksums();
     private final List<RetainedView> retained = new ArrayList<>();
     private final FlushGate gate = new FlushGate();
     private final ComputePool pool = new ComputePool(1, 10);
-    private final Searcher searcher =
-            new Searcher(
-                    pool,
-                    ScanKernels.best(),
-                    new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO)));
+    private final QuantizedVectorCache quantized =
+            new QuantizedVectorCache(new QuantizationSettings(1, 0, Duration.ZERO));
+    private final Searcher searcher = new Searcher(pool, ScanKernels.best(), quantized);
+    private final SegmentIndexCache segmentIndexes = new SegmentIndexCache(1 << 20);
+    private final NamedVectorSearcher namedSearcher =
+            new NamedVectorSearcher(pool, searcher, segmentIndexes, quantized);
     private Random random = new Random(0);
     private int dimension;
     private ElementType elements = ElementType.FLOAT32;
@@ -100,6 +132,7 @@ class OldViewsPropertyTest {
                         1 + random.nextInt(5_000),
                         Duration.ofHours(1));
         try (pool;
+                segmentIndexes;
                 var flushes = new FlushScheduler(limits, seed % 4 == 1 ? 700 : 64 << 20, 2, gate);
                 var indexing = new IndexScheduler(GraphBuilds.ofThisProcess());
                 var collection =
@@ -117,7 +150,8 @@ class OldViewsPropertyTest {
             for (int step = 0; step < STEPS; step++) {
                 step(collection);
                 if (random.nextInt(4) == 0) {
-                    retained.add(new RetainedView(collection.view(), model.copy()));
+                    retained.add(
+                            new RetainedView(collection.view(), model.copy(), attachments.copy()));
                 }
                 if (!retained.isEmpty() && random.nextInt(3) == 0) {
                     compare(retained.get(random.nextInt(retained.size())));
@@ -126,11 +160,12 @@ class OldViewsPropertyTest {
             }
             for (RetainedView old : retained) compare(old);
             while (!retained.isEmpty()) release();
+            assertThat(collection.scrub(bytes -> true)).isTrue();
         }
     }
 
     private void step(Collection collection) {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(26)) {
             case 0, 1, 2, 3 -> write(collection, WriteKind.ADD, null);
             case 4, 5, 6, 7, 8 ->
                     write(collection, WriteKind.UPSERT, RandomRows.distinctIds(random));
@@ -139,6 +174,7 @@ class OldViewsPropertyTest {
             case 14 -> {
                 if (random.nextInt(3) == 0) {
                     assertThat(collection.compact(next())).isEqualTo(model.compact());
+                    attachments.retainRowsOf(model);
                 }
             }
             case 15, 16 -> {
@@ -152,6 +188,9 @@ class OldViewsPropertyTest {
             }
             case 17 -> gate.open();
             case 18 -> collection.flush();
+            case 19, 20 -> attachSparse(collection);
+            case 21, 22, 23 -> attachNamed(collection);
+            case 24 -> deleteMatching(collection);
             default -> {
                 if (random.nextInt(3) > 0) return;
                 collection.prepareCommit(Lsn.NONE);
@@ -194,9 +233,75 @@ class OldViewsPropertyTest {
         return elements == ElementType.FLOAT16 ? RandomRows.toFloat16(given).row(0) : given;
     }
 
-    /** A batch of one row always fits into the memtable. */
+    private void attachSparse(Collection collection) {
+        List<RowId> ids = storedIds(); // May repeat an id, whose last vector is then kept.
+        var vectors = new ArrayList<SparseVector>();
+        for (RowId id : ids) {
+            int size = random.nextInt(4);
+            vectors.add(
+                    SparseVector.of(
+                            random.longs(size, 0, 20).toArray(), RandomRows.vector(random, size)));
+            attachments.setSparse(id, vectors.getLast());
+        }
+        collection.attach(
+                next(), new AttachmentBatch.Sparse(Ids.of(ids), vectors), ElementType.FLOAT32);
+    }
+
+    private void attachNamed(Collection collection) {
+        VectorField field = FIELDS.get(random.nextInt(FIELDS.size()));
+        List<RowId> candidates = storedIds();
+        List<RowId> free =
+                candidates.stream()
+                        .distinct()
+                        .filter(id -> !attachments.of(id).named().containsKey(field.name()))
+                        .toList();
+        List<RowId> ids = random.nextInt(5) == 0 ? candidates : free;
+        float[][] vectors =
+                ids.stream()
+                        .map(id -> RandomRows.vector(random, field.dimension()))
+                        .toArray(float[][]::new);
+        var batch = new AttachmentBatch.Named(Ids.of(ids), field.name(), Vectors.of(vectors));
+        if (!ids.equals(free)) {
+            assertThatThrownBy(() -> collection.attach(next(), batch, field.elementType()))
+                    .isInstanceOf(LynseException.class);
+            return;
+        }
+        collection.attach(next(), batch, field.elementType());
+        for (int row = 0; row < ids.size(); row++)
+            attachments.addNamed(ids.get(row), field, vectors[row]);
+    }
+
+    private void deleteMatching(Collection collection) {
+        List<RowId> ids = storedIds();
+        ids.addAll(RandomRows.distinctIds(random));
+        List<RowId> matching =
+                model.live().stream()
+                        .filter(row -> ids.contains(row.id()))
+                        .filter(row -> row.fields().toMap().get("n") instanceof Long n && n > 0)
+                        .map(NaiveCollection.Row::id)
+                        .toList();
+        assertThat(collection.deleteMatching(next(), Ids.of(ids), new Condition("n > 0")))
+                .isEqualTo(matching.size());
+        matching.forEach(id -> model.mark(id, true));
+    }
+
+    /** Draws up to twelve stored ids with replacement, half of them from the newest rows. */
+    private List<RowId> storedIds() {
+        List<RowId> stored = List.copyOf(model.rows.keySet()).reversed();
+        var ids = new ArrayList<RowId>();
+        for (int left = stored.isEmpty() ? 0 : 1 + random.nextInt(12); left > 0; left--) {
+            int bound = random.nextBoolean() ? stored.size() : Math.min(stored.size(), 20);
+            ids.add(stored.get(random.nextInt(bound)));
+        }
+        return ids;
+    }
+
+    /** A batch of one row without attachments always fits into the memtable. */
     private List<RowId> oneId() {
-        return List.of(RowId.of(random.nextInt(400)));
+        return Stream.<RowId>generate(() -> RowId.of(random.nextInt(400)))
+                .filter(id -> attachments.of(id).equals(RowAttachments.NONE))
+                .limit(1)
+                .toList();
     }
 
     private void mark(Collection collection, boolean deleted) {
@@ -248,6 +353,27 @@ class OldViewsPropertyTest {
                                 RequestMemory.unbounded())
                         .getFirst(),
                 expected,
+                metric,
+                query,
+                options);
+        compareAttachments(old, options.withMetric(metric), metric);
+    }
+
+    private void compareAttachments(RetainedView old, Query.Options options, Metric metric)
+            throws IOException {
+        old.attachments.assertMatches(old.view);
+        assertThat(checksums.compute(old.view))
+                .isEqualTo(old.attachments.checksum(old.model, FIELDS));
+        VectorField field = FIELDS.get(random.nextInt(FIELDS.size()));
+        float[] query = RandomRows.vector(random, field.dimension());
+        ModelAssertions.assertMatches(
+                namedSearcher.search(
+                        FilteredRows.all(old.view),
+                        field,
+                        new Query(query, options),
+                        RequestMemory.unbounded(),
+                        Deadline.after(Duration.ofHours(1))),
+                old.attachments.project(old.model, field.name()),
                 metric,
                 query,
                 options);
