@@ -2,10 +2,6 @@ package io.lynse.shard.database;
 
 import io.lynse.engine.Engine;
 import io.lynse.http.backend.Backend;
-import io.lynse.http.backend.BlobOperations;
-import io.lynse.http.backend.FilterOperations;
-import io.lynse.http.backend.TextOperations;
-import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.model.HybridClock;
 import io.lynse.shard.entry.StandaloneWriter;
 import io.lynse.shard.membership.NodeMembership;
@@ -41,9 +37,9 @@ public final class EngineBackend {
                 new EngineSearch(engine, membership, catalog),
                 new EngineReads(engine, membership, catalog),
                 new EngineMaintenance(engine, membership, catalog, entries, onCheckpoint),
-                Backend.unsupported(VectorFieldOperations.class),
-                Backend.unsupported(TextOperations.class),
-                Backend.unsupported(BlobOperations.class),
-                Backend.unsupported(FilterOperations.class));
+                new EngineVectorFields(engine, membership, catalog, entries, limits),
+                new EngineText(engine, membership, catalog),
+                new EngineBlobs(engine, membership, catalog, entries),
+                new EngineFilters(engine, membership, catalog, entries));
     }
 }

@@ -26,9 +26,6 @@ import io.lynse.wire.v1.EntryType;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
-import java.util.UUID;
-
 /** Turns the row writes of a standalone node into log entries. */
 final class RowWrites implements WriteOperations {
 
@@ -67,7 +64,7 @@ final class RowWrites implements WriteOperations {
         checkBatch(collection, batch);
         RequestId request =
                 key == null
-                        ? randomRequestId()
+                        ? StandaloneEntries.randomRequestId()
                         : new RequestId(key.writeId(collection.id(), ""), RequestDigest.of(batch));
         // A retry changes nothing, so it cannot exceed a limit.
         if (key == null || !engine.isDuplicate(request)) checkLimits(collection, batch);
@@ -97,7 +94,11 @@ final class RowWrites implements WriteOperations {
     private void checkLimits(CollectionInfo collection, RowBatch batch) {
         if (limits.equals(CollectionLimits.NONE)) return;
         CollectionStats stats = engine.stats(collection.id(), false);
-        long rowBytes = (long) batch.vectors().dimension() * collection.elementType().bytes();
+        long rowBytes =
+                CollectionLimits.rowBytes(
+                        batch.vectors().dimension(),
+                        collection.elementType(),
+                        engine.vectorFields(collection.id()));
         try {
             limits.check(stats, batch.count(), rowBytes);
         } catch (LynseException exceeded) {
@@ -126,21 +127,10 @@ final class RowWrites implements WriteOperations {
         if (ids.size() == 0) return;
         RequestId request =
                 key == null
-                        ? randomRequestId()
+                        ? StandaloneEntries.randomRequestId()
                         : new RequestId(
                                 key.writeId(collection, ""), RequestDigest.of(ids, deleted));
         entries.apply(
                 EntryType.MARK_ROWS, Wire.markRows(collection, ids, deleted, request), deadline);
-    }
-
-    /** Returns a random id for a request without an idempotency key. */
-    private static RequestId randomRequestId() {
-        UUID id = UUID.randomUUID();
-        byte[] bytes =
-                ByteBuffer.allocate(RequestId.WRITE_ID_BYTES)
-                        .putLong(id.getMostSignificantBits())
-                        .putLong(id.getLeastSignificantBits())
-                        .array();
-        return new RequestId(bytes, 0);
     }
 }

@@ -5,12 +5,16 @@ import com.google.protobuf.MessageLite;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.Deadline;
+import io.lynse.model.RequestId;
 import io.lynse.shard.entry.EncodedEntry;
 import io.lynse.shard.entry.EntryWriter;
 import io.lynse.storage.entry.ApplyResult;
 import io.lynse.storage.entry.ApplyResult.Result;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.v1.EntryType;
+
+import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /** Appends the log entries of a standalone node, which orders its own writes. */
 final class StandaloneEntries {
@@ -39,6 +43,17 @@ final class StandaloneEntries {
                 writer.write(EncodedEntry.of(type, message, memory), memory, deadline).result();
         if (result instanceof ApplyResult.Rejected(var error)) throw new LynseException(error);
         return result;
+    }
+
+    /** Returns a random id for a request without an idempotency key. */
+    static RequestId randomRequestId() {
+        UUID id = UUID.randomUUID();
+        byte[] bytes =
+                ByteBuffer.allocate(RequestId.WRITE_ID_BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .array();
+        return new RequestId(bytes, 0);
     }
 
     static <R extends Result> R expect(Class<R> type, Result result) {

@@ -17,6 +17,7 @@ import io.lynse.engine.apply.VectorOperation.MarkRows;
 import io.lynse.engine.apply.VectorOperation.UpdateCollection;
 import io.lynse.engine.apply.VectorOperation.WriteBlob;
 import io.lynse.engine.apply.VectorOperation.WriteRows;
+import io.lynse.engine.filter.Filter;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Names;
@@ -103,13 +104,13 @@ public final class EntryValidator {
                     throw invalid("ids", "an upsert requires ids");
                 }
             }
-            case MarkRows _,
-                    ClaimKey _,
-                    AttachVectors _,
-                    DeleteMatching _,
-                    WriteBlob _,
-                    DeleteBlob _ ->
+            case MarkRows _, ClaimKey _, AttachVectors _, WriteBlob _, DeleteBlob _ ->
                     requireWriteId(writeId);
+            case DeleteMatching delete -> {
+                requireWriteId(writeId);
+                // Members of different versions could disagree about an invalid filter.
+                Filter _ = Filter.of(delete.where());
+            }
             case ComputeChecksum _ ->
                     throw invalid("entry_type", "only the primary may append a checksum entry");
             case DropDatabase(String database, _) -> Names.database(database);

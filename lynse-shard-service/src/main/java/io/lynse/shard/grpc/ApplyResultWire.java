@@ -8,6 +8,7 @@ import io.lynse.wire.ErrorWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.CollectionState;
 import io.lynse.wire.v1.KeyClaimed;
+import io.lynse.wire.v1.RowsChanged;
 import io.lynse.wire.v1.RowsCompacted;
 import io.lynse.wire.v1.RowsMarked;
 import io.lynse.wire.v1.RowsWritten;
@@ -31,9 +32,9 @@ final class ApplyResultWire {
                             ids == null
                                     ? KeyClaimed.getDefaultInstance()
                                     : KeyClaimed.newBuilder().setIds(Wire.range(ids)).build());
-            case ApplyResult.DatabaseChanged _,
-                    ApplyResult.EventsAppended _,
-                    ApplyResult.RowsChanged _ -> {}
+            case ApplyResult.RowsChanged(long count) ->
+                    out.setChanged(RowsChanged.newBuilder().setCount(count));
+            case ApplyResult.DatabaseChanged _, ApplyResult.EventsAppended _ -> {}
             case ApplyResult.CollectionChanged(var info) -> {
                 try {
                     out.setCollection(collectionState(engine.stats(info.id(), false), engine));

@@ -43,10 +43,23 @@ final class ChunkedRequest implements StreamObserver<Chunk> {
                 BulkMessage.Split split = BulkMessage.split(bytes, largeField);
                 return new Parsed<>(parser.parseFrom(split.head()), split.parts().getFirst());
             } catch (InvalidProtocolBufferException malformed) {
-                throw new LynseException(
-                        LynseError.invalid("data", "malformed request: " + malformed.getMessage()),
-                        malformed);
+                throw invalid(malformed);
             }
+        }
+
+        /** Like {@link #parse(Parser, int)}, but copies all fields to the heap. */
+        <M> M parse(Parser<M> parser) {
+            try {
+                return parser.parseFrom(BulkMessage.split(bytes).head());
+            } catch (InvalidProtocolBufferException malformed) {
+                throw invalid(malformed);
+            }
+        }
+
+        private static LynseException invalid(InvalidProtocolBufferException malformed) {
+            return new LynseException(
+                    LynseError.invalid("data", "malformed request: " + malformed.getMessage()),
+                    malformed);
         }
     }
 

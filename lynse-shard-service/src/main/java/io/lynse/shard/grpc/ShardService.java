@@ -36,6 +36,7 @@ import io.lynse.shard.snapshot.CatchUpProgress;
 import io.lynse.shard.stream.ReplicaStreams;
 import io.lynse.shard.upload.CheckpointUploader;
 import io.lynse.wire.BulkMessage;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.IndexWire;
 import io.lynse.wire.UploadWire;
 import io.lynse.wire.Wire;
@@ -49,6 +50,8 @@ import io.lynse.wire.v1.CheckpointRequest;
 import io.lynse.wire.v1.Chunk;
 import io.lynse.wire.v1.CollectionState;
 import io.lynse.wire.v1.ComparedRows;
+import io.lynse.wire.v1.CountRowsReply;
+import io.lynse.wire.v1.CountRowsRequest;
 import io.lynse.wire.v1.DescribeCollectionRequest;
 import io.lynse.wire.v1.FilesTaken;
 import io.lynse.wire.v1.GiveUpCopyReply;
@@ -56,19 +59,24 @@ import io.lynse.wire.v1.GiveUpCopyRequest;
 import io.lynse.wire.v1.HandOverReply;
 import io.lynse.wire.v1.HandOverRequest;
 import io.lynse.wire.v1.IndexReport;
+import io.lynse.wire.v1.ListBlobKeysRequest;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.QueryEventsReply;
 import io.lynse.wire.v1.QueryEventsRequest;
+import io.lynse.wire.v1.ReadBlobRequest;
 import io.lynse.wire.v1.ReadFence;
+import io.lynse.wire.v1.ReadPageRequest;
 import io.lynse.wire.v1.ReadRowsRequest;
 import io.lynse.wire.v1.RestoreMemberReply;
 import io.lynse.wire.v1.RestoreMemberRequest;
-import io.lynse.wire.v1.SearchOptions;
 import io.lynse.wire.v1.SearchReply;
 import io.lynse.wire.v1.SearchRequest;
+import io.lynse.wire.v1.SearchSparseRequest;
+import io.lynse.wire.v1.SearchTextRequest;
+import io.lynse.wire.v1.SearchVectorFieldRequest;
 import io.lynse.wire.v1.ShardGrpc;
 import io.lynse.wire.v1.Unreached;
 import io.lynse.wire.v1.UploadCheckpointReply;
@@ -93,8 +101,6 @@ import java.util.function.Supplier;
  */
 final class ShardService extends ShardGrpc.ShardImplBase {
 
-    private static final long HIT_BYTES = Long.BYTES + Float.BYTES;
-
     private final Engine engine;
     private final @Nullable ReplicaStreams streams;
     private final NodeMembership membership;
@@ -106,6 +112,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
     private final String version;
     private final StaleEpochCounter staleEpochCounter;
     private final Executor executor;
+    private final ReadCalls reads;
+    private final SearchHandlers searches;
+    private final PageHandlers pages;
+    private final BlobHandlers blobs;
 
     /**
      * Creates the service.
@@ -140,6 +150,10 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         this.version = version;
         this.staleEpochCounter = staleEpochCounter;
         this.executor = executor;
+        this.reads = new ReadCalls(member, memoryFactory, entryBytesMax, executor);
+        this.searches = new SearchHandlers(engine, reads);
+        this.pages = new PageHandlers(engine, reads);
+        this.blobs = new BlobHandlers(engine, reads);
     }
 
     @Override
@@ -178,7 +192,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
             var hits =
                     engine.search(
                             collection,
-                            new Query(vector, options(request.getOptions())),
+                            new Query(vector, SearchHandlers.options(request.getOptions())),
                             memory,
                             Deadlines.current());
             return SearchReply.newBuilder()
@@ -218,11 +232,12 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                 engine.batchSearch(
                         collection,
                         queries,
-                        options(request.getOptions()),
+                        SearchHandlers.options(request.getOptions()),
                         assembled.memory(),
                         Deadlines.current());
         // The reply message holds a second copy.
-        for (Hits hits : results) assembled.memory().countHeap(hits.size() * HIT_BYTES);
+        for (Hits hits : results)
+            assembled.memory().countHeap(hits.size() * SearchHandlers.HIT_BYTES);
         return new BulkMessage(
                 BatchSearchReply.newBuilder()
                         .addAllResults(results.stream().map(Wire::hits).toList())
@@ -232,8 +247,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void readRows(ReadRowsRequest request, StreamObserver<Chunk> reply) {
-        RequestMemory memory = memoryFactory.get();
-        new ChunkedReply(reply).send(executor, memory, () -> rowsReply(request, memory));
+        reads.respondInChunks(reply, memory -> rowsReply(request, memory));
     }
 
     private BulkMessage rowsReply(ReadRowsRequest request, RequestMemory memory) {
@@ -247,6 +261,46 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         !request.getWithoutFields(),
                         memory,
                         Deadlines.current()));
+    }
+
+    @Override
+    public StreamObserver<Chunk> readTextStatistics(StreamObserver<Chunk> reply) {
+        return reads.exchange(reply, SearchTextRequest.parser(), searches::textStatistics);
+    }
+
+    @Override
+    public StreamObserver<Chunk> searchText(StreamObserver<Chunk> reply) {
+        return reads.exchange(reply, SearchTextRequest.parser(), searches::searchText);
+    }
+
+    @Override
+    public StreamObserver<Chunk> searchSparse(StreamObserver<Chunk> reply) {
+        return reads.exchange(reply, SearchSparseRequest.parser(), searches::searchSparse);
+    }
+
+    @Override
+    public void searchVectorField(SearchVectorFieldRequest request, StreamObserver<Chunk> reply) {
+        reads.respondInChunks(reply, memory -> searches.searchVectorField(request, memory));
+    }
+
+    @Override
+    public void readPage(ReadPageRequest request, StreamObserver<Chunk> reply) {
+        reads.respondInChunks(reply, memory -> pages.readPage(request, memory));
+    }
+
+    @Override
+    public void countRows(CountRowsRequest request, StreamObserver<CountRowsReply> reply) {
+        reads.respond(reply, memory -> pages.countRows(request, memory));
+    }
+
+    @Override
+    public void readBlob(ReadBlobRequest request, StreamObserver<Chunk> reply) {
+        reads.respondInChunks(reply, memory -> blobs.readBlob(request, memory));
+    }
+
+    @Override
+    public void listBlobKeys(ListBlobKeysRequest request, StreamObserver<Chunk> reply) {
+        reads.respondInChunks(reply, memory -> blobs.listBlobKeys(request, memory));
     }
 
     @Override
@@ -322,8 +376,14 @@ final class ShardService extends ShardGrpc.ShardImplBase {
         var out = ListCollectionsReply.newBuilder().addAllDatabases(catalog.databases());
         for (CollectionInfo info : catalog.collections()) {
             var parameters = IndexWire.message(catalog.indexParameters(info.id()));
+            var fields =
+                    catalog.vectorFields(info.id()).stream().map(EntryWire::vectorField).toList();
             stateUnlessDropped(info)
-                    .map(state -> state.toBuilder().setIndexParameters(parameters))
+                    .map(
+                            state ->
+                                    state.toBuilder()
+                                            .setIndexParameters(parameters)
+                                            .addAllVectorFields(fields))
                     .ifPresent(out::addCollections);
         }
         return out.build();
@@ -429,7 +489,9 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                         .setDraining(member.isDraining())
                         .setDiskSilentMillis(engine.health().currentIoDuration().toMillis())
                         .setDiskFull(engine.health().isFull())
-                        .setFormatLevel(streams == null ? FormatLevel.VECTORS : FormatLevel.STREAMS)
+                        // Each level includes the lower ones, and level 1 requires streams.
+                        .setFormatLevel(
+                                streams == null ? FormatLevel.VECTORS : FormatLevel.ATTACHMENTS)
                         .setHasStreams(streams != null && streams.hasStreams())
                         .setStaleCalls(staleEpochCounter.count());
         CatchUpProgress rebuild = member.rebuildProgress();
@@ -554,9 +616,5 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     private static CollectionId collection(long id) {
         return Replies.decode("collection_id", () -> new CollectionId(id));
-    }
-
-    private static Query.Options options(SearchOptions options) {
-        return Replies.decode("options", () -> Wire.options(options));
     }
 }

@@ -27,6 +27,7 @@ import io.lynse.wire.v1.ClaimKey;
 import io.lynse.wire.v1.Compact;
 import io.lynse.wire.v1.CreateCollection;
 import io.lynse.wire.v1.CreateDatabase;
+import io.lynse.wire.v1.DeleteMatching;
 import io.lynse.wire.v1.DropCollection;
 import io.lynse.wire.v1.DropDatabase;
 import io.lynse.wire.v1.EntryType;
@@ -39,6 +40,7 @@ import io.lynse.wire.v1.OrderStamps;
 import io.lynse.wire.v1.RowId;
 import io.lynse.wire.v1.StreamBatch;
 import io.lynse.wire.v1.UpdateCollection;
+import io.lynse.wire.v1.WriteBlob;
 import io.lynse.wire.v1.WriteRows;
 
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,10 @@ class EntryValidatorTest {
 
     static final List<Arguments> VALID =
             List.of(
+                    arguments(
+                            "a delete by filter",
+                            entry(EntryType.DELETE_MATCHING, deleteWhere("n > 1").build())),
+                    arguments("a blob", entry(EntryType.WRITE_BLOB, blob().build())),
                     arguments("log events", entry(EntryType.APPEND_EVENTS, events("main").build())),
                     arguments(
                             "an expiry",
@@ -103,6 +109,28 @@ class EntryValidatorTest {
 
     static final List<Arguments> INVALID =
             List.of(
+                    arguments(
+                            "a delete with an invalid filter",
+                            entry(EntryType.DELETE_MATCHING, deleteWhere("n >").build()),
+                            "where",
+                            ""),
+                    arguments(
+                            "a delete by filter without a write id",
+                            entry(
+                                    EntryType.DELETE_MATCHING,
+                                    deleteWhere("n > 1").clearWriteId().build()),
+                            "write_id",
+                            "16 bytes"),
+                    arguments(
+                            "a blob without a write id",
+                            entry(EntryType.WRITE_BLOB, blob().clearWriteId().build()),
+                            "write_id",
+                            "16 bytes"),
+                    arguments(
+                            "a blob without a key",
+                            entry(EntryType.WRITE_BLOB, blob().clearKey().build()),
+                            "key",
+                            "empty"),
                     arguments(
                             "log events without a write id",
                             entry(EntryType.APPEND_EVENTS, events("main").clearWriteId().build()),
@@ -335,6 +363,18 @@ class EntryValidatorTest {
                         StreamBatch.newBuilder()
                                 .setStream(stream)
                                 .setEvents(ByteString.copyFrom(batch)));
+    }
+
+    private static DeleteMatching.Builder deleteWhere(String filter) {
+        return DeleteMatching.newBuilder()
+                .setCollectionId(1)
+                .setIds(ids(5, 2))
+                .setWhere(filter)
+                .setWriteId(WRITE_ID);
+    }
+
+    private static WriteBlob.Builder blob() {
+        return WriteBlob.newBuilder().setCollectionId(1).setKey("a").setWriteId(WRITE_ID);
     }
 
     private static WriteRows.Builder rows() {

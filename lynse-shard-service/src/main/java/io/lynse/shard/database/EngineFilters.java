@@ -1,0 +1,74 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.storage.entry.ApplyResult;
+import io.lynse.wire.EntryWire;
+import io.lynse.wire.v1.EntryType;
+
+/** Pages through, counts and deletes the rows of this node that match a filter. */
+final class EngineFilters implements FilterOperations {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
+    private final StandaloneEntries entries;
+
+    EngineFilters(
+            Engine engine,
+            NodeMembership membership,
+            EngineCatalog catalog,
+            StandaloneEntries entries) {
+        this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
+        this.entries = entries;
+    }
+
+    @Override
+    public RowPage readPage(
+            CollectionName name,
+            PageRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        membership.checkDirectRead(reading);
+        return engine.readPage(catalog.collectionId(name), request, memory, deadline);
+    }
+
+    @Override
+    public long count(
+            CollectionName name,
+            RowScope scope,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        membership.checkDirectRead(reading);
+        return engine.count(catalog.collectionId(name), scope, memory, deadline);
+    }
+
+    @Override
+    public long deleteMatching(CollectionName name, Ids ids, Condition where, Deadline deadline) {
+        membership.requireStandalone();
+        CollectionId collection = catalog.collectionId(name);
+        if (ids.size() == 0) return 0;
+        var entry =
+                EntryWire.deleteMatching(
+                        collection, ids, where, StandaloneEntries.randomRequestId());
+        return StandaloneEntries.expect(
+                        ApplyResult.RowsChanged.class,
+                        entries.apply(EntryType.DELETE_MATCHING, entry, deadline))
+                .count();
+    }
+}

@@ -1,0 +1,36 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.ReadContext;
+import io.lynse.model.text.TextQuery;
+import io.lynse.shard.membership.NodeMembership;
+
+/** Runs text searches on the collections of this node. */
+final class EngineText implements TextOperations {
+
+    private final Engine engine;
+    private final NodeMembership membership;
+    private final EngineCatalog catalog;
+
+    EngineText(Engine engine, NodeMembership membership, EngineCatalog catalog) {
+        this.engine = engine;
+        this.membership = membership;
+        this.catalog = catalog;
+    }
+
+    @Override
+    public Hits searchText(
+            CollectionName name,
+            TextQuery query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        membership.checkDirectRead(reading);
+        return engine.searchText(catalog.collectionId(name), query, null, memory, deadline);
+    }
+}

@@ -1,0 +1,43 @@
+package io.lynse.shard.grpc;
+
+import io.lynse.engine.Engine;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionId;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.wire.BulkMessage;
+import io.lynse.wire.PageWire;
+import io.lynse.wire.v1.CountRowsReply;
+import io.lynse.wire.v1.CountRowsRequest;
+import io.lynse.wire.v1.ReadPageRequest;
+
+/** Builds the responses to reads of pages and counts. */
+record PageHandlers(Engine engine, ReadCalls calls) {
+
+    BulkMessage readPage(ReadPageRequest request, RequestMemory memory) {
+        CollectionId collection = calls.readable(request.getFence(), request.getCollectionId());
+        RowPage page =
+                engine.readPage(
+                        collection,
+                        Replies.decode("page", () -> PageWire.request(request)),
+                        memory,
+                        Deadlines.current());
+        // The reply message holds a second copy of the attachments.
+        memory.countHeap(page.attachments().stream().mapToLong(PageHandlers::bytes).sum());
+        return PageWire.reply(page);
+    }
+
+    CountRowsReply countRows(CountRowsRequest request, RequestMemory memory) {
+        CollectionId collection = calls.readable(request.getFence(), request.getCollectionId());
+        RowScope scope = Replies.decode("rows", () -> PageWire.scope(request.getRows()));
+        return CountRowsReply.newBuilder()
+                .setCount(engine.count(collection, scope, memory, Deadlines.current()))
+                .build();
+    }
+
+    private static long bytes(RowAttachments row) {
+        long elements = row.named().values().stream().mapToLong(vector -> vector.length).sum();
+        return elements * Float.BYTES + (long) row.sparse().size() * (Integer.BYTES + Float.BYTES);
+    }
+}
