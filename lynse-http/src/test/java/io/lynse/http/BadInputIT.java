@@ -19,7 +19,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Tests that each kind of invalid input gets a clear 4xx that names the field, and writes nothing.
@@ -597,41 +596,6 @@ class BadInputIT {
         assertThat(response.headers().firstValue("content-type").orElseThrow())
                 .startsWith("text/plain");
         assertThat(text(response)).isEqualTo("Dimension mismatch: expected 2, got 3");
-    }
-
-    static final List<Arguments> UNSUPPORTED =
-            Stream.of(
-                            "bm25_search:text search",
-                            "text_search:text search",
-                            "sparse_search:sparse vectors",
-                            "add_sparse_vectors:sparse vectors",
-                            "hybrid_search:hybrid search",
-                            "create_vector_field:named vector fields",
-                            "add_named_vectors:named vector fields",
-                            "build_vector_field_index:named vector fields",
-                            "remove_vector_field_index:named vector fields",
-                            "snapshot_database:snapshots",
-                            "restore_database:snapshots",
-                            "snapshot_collection:snapshots",
-                            "restore_collection:snapshots",
-                            "export_collection:export and import",
-                            "import_collection:export and import",
-                            "write_blob:blobs",
-                            "delete_blob:blobs")
-                    .map(entry -> arguments("/" + entry.split(":")[0], entry.split(":")[1]))
-                    .toList();
-
-    @ParameterizedTest(name = "{0}")
-    @FieldSource("UNSUPPORTED")
-    void namesUnsupportedFeature(String path, String feature) {
-        assertRejected(
-                () -> server.json(path, "{" + C + "}"), 400, "not supported yet: " + feature);
-    }
-
-    @Test
-    void namesUnsupportedFeatureOnGet() {
-        assertRejected(
-                () -> server.get("/read_blob" + Q + "&key=k"), 400, "not supported yet: blobs");
     }
 
     @ParameterizedTest

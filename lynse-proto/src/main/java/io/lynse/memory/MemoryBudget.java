@@ -77,6 +77,10 @@ public final class MemoryBudget {
 
         private Share() {}
 
+        MemoryBudget budget() {
+            return MemoryBudget.this;
+        }
+
         /**
          * Reserves more bytes. If this fails, the share is unchanged.
          *

@@ -61,6 +61,16 @@ public final class RequestMemory implements AutoCloseable {
     }
 
     /**
+     * Returns empty memory with the same budgets, for one step of a long request. The caller must
+     * close it.
+     */
+    public RequestMemory sibling() {
+        return heap == null || offHeap == null
+                ? unbounded()
+                : new RequestMemory(heap.budget(), offHeap.budget());
+    }
+
+    /**
      * Allocates a zeroed, little-endian block with position 0.
      *
      * @throws LynseException PayloadTooLarge if the block can never fit the budget; Overloaded if

@@ -2,6 +2,7 @@ package io.lynse.http.app;
 
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
+import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
@@ -11,11 +12,14 @@ import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.route.Routes;
+import io.lynse.http.row.RowRoutes;
+import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
+import io.lynse.http.vector.VectorRoutes;
 import io.lynse.objectstore.restore.GuardedObjectStore;
 import io.lynse.objectstore.store.ConfiguredStore;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -57,6 +61,10 @@ import java.util.function.Supplier;
 })
 @Import({
     Routes.class,
+    SearchRoutes.class,
+    RowRoutes.class,
+    VectorRoutes.class,
+    BlobRoutes.class,
     IngestRoutes.class,
     ShipperRoutes.class,
     LogRoutes.class,

@@ -5,6 +5,7 @@ import io.lynse.model.CollectionName;
 import io.lynse.model.Ids;
 import io.lynse.model.Names;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.SparseVector;
 
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public final class JsonObject {
         }
     }
 
+    /** Returns whether the field is present and not null. */
+    public boolean has(String field) {
+        return values.get(field) != null;
+    }
+
     /** Returns the value as sent, or null if it is absent. */
     public @Nullable Object raw(String field) {
         return values.get(field);
@@ -99,7 +105,9 @@ public final class JsonObject {
         Long given =
                 optional(field, "usize", value -> value instanceof Long number ? number : null);
         if (given == null) return defaultValue;
-        if (given < 0) throw rejection("invalid value: integer `" + given + "`, expected usize");
+        if (given < 0) {
+            throw rejection(field + ": invalid value: integer `" + given + "`, expected usize");
+        }
         return (int) Math.min(given, Integer.MAX_VALUE);
     }
 
@@ -115,6 +123,54 @@ public final class JsonObject {
             return number.doubleValue();
         }
         throw wrongType(field, value, "f32");
+    }
+
+    /**
+     * Returns a number within the range of float32, or the default if the field is null or absent.
+     */
+    public float real(String field, float defaultValue) {
+        Float given =
+                optional(
+                        field,
+                        "f32",
+                        value ->
+                                value instanceof Number number
+                                                && Float.isFinite(number.floatValue())
+                                        ? number.floatValue()
+                                        : null);
+        return given == null ? defaultValue : given;
+    }
+
+    /** Returns a required object with {@code indices} and {@code values}. */
+    public SparseVector sparseVector(String field) {
+        Object value = required(field);
+        if (!(value instanceof Map<?, ?> object))
+            throw wrongType(field, value, "a map with `indices` and `values`");
+        List<?> givenIndices = sequence(field, object, "indices");
+        var indices = new long[givenIndices.size()];
+        for (int i = 0; i < indices.length; i++) {
+            if (!(givenIndices.get(i) instanceof Long index)
+                    || index < 0
+                    || index > SparseVector.INDEX_MAX) {
+                throw wrongType(field + ".indices", givenIndices.get(i), "u32");
+            }
+            indices[i] = index;
+        }
+        List<?> givenWeights = sequence(field, object, "values");
+        var weights = new float[givenWeights.size()];
+        for (int i = 0; i < weights.length; i++) {
+            if (!(givenWeights.get(i) instanceof Number weight)) {
+                throw wrongType(field + ".values", givenWeights.get(i), "f32");
+            }
+            weights[i] = weight.floatValue();
+        }
+        return SparseJson.vector(field, indices, weights);
+    }
+
+    private List<?> sequence(String field, Map<?, ?> object, String key) {
+        if (!object.containsKey(key)) throw rejection(field + ": missing field `" + key + "`");
+        if (object.get(key) instanceof List<?> list) return list;
+        throw wrongType(field + "." + key, object.get(key), "a sequence");
     }
 
     /** Returns a required list of strings. */

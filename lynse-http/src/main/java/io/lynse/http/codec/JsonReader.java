@@ -6,6 +6,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.model.Ids;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.FieldFormatException;
 import io.lynse.model.field.FieldWriter;
@@ -134,7 +135,9 @@ public final class JsonReader {
                 json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                         ? Long.MAX_VALUE
                         : parseToken(json::getLongValue);
-        if (value < 0) throw in.rejection("invalid value: integer `" + value + "`, expected usize");
+        if (value < 0) {
+            throw in.rejection(key + ": invalid value: integer `" + value + "`, expected usize");
+        }
         return (int) Math.min(value, Integer.MAX_VALUE);
     }
 
@@ -192,6 +195,70 @@ public final class JsonReader {
             throw rejection(malformed);
         }
         return rows.toVectors();
+    }
+
+    /** Reads a list of sparse vectors, each an object with {@code indices} and {@code values}. */
+    public List<SparseVector> sparseVectors() {
+        if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType("a sequence");
+        var vectors = new ArrayList<SparseVector>();
+        try {
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                SparseVector vector = sparseVector(key + "[" + vectors.size() + "]");
+                memory.countHeap(VALUE_BYTES + 8L * vector.size());
+                vectors.add(vector);
+            }
+        } catch (JacksonException malformed) {
+            throw rejection(malformed);
+        }
+        return vectors;
+    }
+
+    private SparseVector sparseVector(String field) {
+        if (json.currentToken() != JsonToken.START_OBJECT) throw wrongType(field, "a map");
+        long[] indices = null;
+        float[] values = null;
+        for (String name; (name = json.nextName()) != null; ) {
+            json.nextToken();
+            switch (name) {
+                case "indices" -> indices = sparseIndices(field + ".indices");
+                case "values" -> values = sparseValues(field + ".values");
+                default -> json.skipChildren();
+            }
+        }
+        if (indices == null) throw in.rejection(field + ": missing field `indices`");
+        if (values == null) throw in.rejection(field + ": missing field `values`");
+        return SparseJson.vector(field, indices, values);
+    }
+
+    private long[] sparseIndices(String field) {
+        if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType(field, "a sequence");
+        var indices = new long[16];
+        int count = 0;
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (json.currentToken() != JsonToken.VALUE_NUMBER_INT
+                    || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                    || json.getLongValue() < 0
+                    || json.getLongValue() > SparseVector.INDEX_MAX) {
+                throw wrongType(field, "u32");
+            }
+            SparseJson.checkLength(field, count + 1);
+            if (count == indices.length) indices = Arrays.copyOf(indices, 2 * count);
+            indices[count++] = json.getLongValue();
+        }
+        return Arrays.copyOf(indices, count);
+    }
+
+    private float[] sparseValues(String field) {
+        if (json.currentToken() != JsonToken.START_ARRAY) throw wrongType(field, "a sequence");
+        var values = new float[16];
+        int count = 0;
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (!json.currentToken().isNumeric()) throw wrongType(field, "f32");
+            SparseJson.checkLength(field, count + 1);
+            if (count == values.length) values = Arrays.copyOf(values, 2 * count);
+            values[count++] = (float) json.getDoubleValue();
+        }
+        return Arrays.copyOf(values, count);
     }
 
     private void endOfNumbers() {
@@ -400,7 +467,12 @@ public final class JsonReader {
     }
 
     private PlainTextRejection wrongType(String expected) {
-        return in.rejection("invalid type: " + describe() + ", expected " + expected);
+        return wrongType(key, expected);
+    }
+
+    private PlainTextRejection wrongType(String field, String expected) {
+        String prefix = field.isEmpty() ? "" : field + ": ";
+        return in.rejection(prefix + "invalid type: " + describe() + ", expected " + expected);
     }
 
     private String describe() {

@@ -100,6 +100,11 @@ public final class QueryParameters {
         return (int) Math.min(number(field, value), Integer.MAX_VALUE);
     }
 
+    public long nonNegativeLong(String field, long defaultValue) {
+        String value = values.get(field);
+        return value == null ? defaultValue : number(field, value);
+    }
+
     /** Returns an id from 0 to 2^63-1, or null if the parameter is absent. */
     public @Nullable Long idOrNull(String field) {
         String value = values.get(field);
@@ -123,7 +128,9 @@ public final class QueryParameters {
         return switch (value) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw PlainTextRejection.query("provided string was not `true` or `false`");
+            default ->
+                    throw PlainTextRejection.query(
+                            field + ": provided string was not `true` or `false`");
         };
     }
 

@@ -12,7 +12,6 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
-import io.lynse.model.ElementType;
 import io.lynse.model.Names;
 import io.lynse.model.ReadContext;
 
@@ -54,7 +53,7 @@ final class CollectionController {
         var spec =
                 new CollectionSpec(
                         body.nonNegativeInt("dim", 0),
-                        elementType(body.textOrNull("dtypes")),
+                        RequestValues.elementType(body.textOrNull("dtypes")),
                         body.textOrNull("description"));
         boolean dropIfExists = body.flag("drop_if_exists", false);
         CollectionInfo info = catalog.openCollection(name, spec, dropIfExists, deadline);
@@ -62,20 +61,6 @@ final class CollectionController {
         Envelope envelope = Envelope.of(name);
         IntegerRouting routing = catalog.integerRouting(name, deadline);
         return routing.present() ? envelope.with("config", config(info, routing)) : envelope;
-    }
-
-    private static ElementType elementType(@Nullable String dtypes) {
-        return switch (dtypes) {
-            case null -> ElementType.FLOAT32;
-            case "float32", "f32" -> ElementType.FLOAT32;
-            case "float16", "f16" -> ElementType.FLOAT16;
-            default ->
-                    throw RouteContext.invalid(
-                            "dtypes",
-                            "Invalid argument: unsupported vector dtype '"
-                                    + dtypes
-                                    + "'; expected float32/f32 or float16/f16");
-        };
     }
 
     @PostMapping("/drop_collection")

@@ -3,7 +3,6 @@ package io.lynse.http.route;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.codec.JsonObject;
-import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
@@ -16,7 +15,6 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.PostMapping;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -91,26 +89,5 @@ final class CountController {
                         "is_id_exists",
                         id != null
                                 && reads.hasRow(name, Ids.of(List.of(id)), readContext, deadline));
-    }
-
-    @PostMapping("/list_vector_fields")
-    Envelope vectorFields(JsonObject body) {
-        CollectionName name = body.collection();
-        CollectionInfo info = catalog.describeCollection(name);
-        IndexMode mode = info.indexMode() == null ? IndexMode.DEFAULT : info.indexMode();
-        return Envelope.of(name)
-                .with(
-                        "fields",
-                        List.of(
-                                new TreeMap<>(
-                                        Map.of(
-                                                "dimension", info.dimension(),
-                                                "dtypes", info.elementType().text(),
-                                                "index_mode", mode.text(),
-                                                "metric",
-                                                        mode.metric()
-                                                                .name()
-                                                                .toLowerCase(Locale.ROOT),
-                                                "name", "default"))));
     }
 }

@@ -1,6 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.memory.RequestMemory;
@@ -25,9 +26,10 @@ import java.io.IOException;
  * Resolves controller arguments and writes controller results. All routes, including the fast-path
  * servlets, therefore share one parser, one writer and the same error messages.
  *
- * <p>A controller can take a {@link JsonObject}, {@link QueryParameters}, {@link Deadline}, {@link
- * RequestMemory}, {@link IdempotencyKey} or {@link ReadContext}, and returns an {@link Envelope}.
- * The read context must be declared after the body, which may contain its options.
+ * <p>A controller can take a {@link JsonObject} or {@link JsonReader}, {@link QueryParameters},
+ * {@link Deadline}, {@link RequestMemory}, {@link IdempotencyKey} or {@link ReadContext}, and
+ * returns an {@link Envelope}. The read context must be declared after the body, which may contain
+ * its options.
  */
 final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethodReturnValueHandler {
 
@@ -41,6 +43,7 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
     public boolean supportsParameter(MethodParameter parameter) {
         Class<?> type = parameter.getParameterType();
         return type == JsonObject.class
+                || type == JsonReader.class
                 || type == QueryParameters.class
                 || type == Deadline.class
                 || type == RequestMemory.class
@@ -66,8 +69,10 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
                     request,
                     ReadOptions.of(
                             request,
-                            (JsonObject) request.getAttribute(JsonObject.class.getName())));
+                            (JsonObject) request.getAttribute(JsonObject.class.getName()),
+                            parameter.hasParameterAnnotation(AllowsPartial.class)));
         }
+        if (type == JsonReader.class) return FastPathServlet.json(request);
         FastPathServlet.requireJson(request.getContentType());
         return store(
                 request,
@@ -103,7 +108,9 @@ final class JsonExchange implements HandlerMethodArgumentResolver, HandlerMethod
         if (response == null) throw new IllegalStateException("no servlet response");
         if (request(web).getAttribute(ReadContext.class.getName())
                 instanceof ReadContext readContext) {
-            ReadOptions.setUnconfirmedHeader(readContext, response);
+            ReadOptions.setHeaders(readContext, response);
+            if (readContext.allowsPartial())
+                envelope.with("coverage", ReadOptions.coverage(readContext));
         }
         envelope.send(response, 512);
     }

@@ -11,18 +11,22 @@ import jakarta.servlet.http.HttpServletResponse;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses the read options {@code consistency} and {@code read_from} from the query string or the
- * JSON body, and marks unconfirmed responses with a header.
+ * Parses the read options {@code consistency}, {@code read_from} and {@code allow_partial} from the
+ * query string or the JSON body, and marks unconfirmed and partial responses with a header.
  */
-final class ReadOptions {
+public final class ReadOptions {
 
     static final String CONSISTENCY = "consistency";
     static final String READ_FROM = "read_from";
+    static final String ALLOW_PARTIAL = "allow_partial";
 
     /**
      * The header that says why a response may lack acknowledged writes. It is absent from confirmed
@@ -30,37 +34,93 @@ final class ReadOptions {
      */
     static final String UNCONFIRMED = "X-Lynse-Unconfirmed";
 
+    /** The header that names the shard groups that a partial result lacks. */
+    static final String PARTIAL = "X-Lynse-Partial";
+
     private ReadOptions() {}
 
-    static ReadContext of(HttpServletRequest request, @Nullable JsonObject body) {
+    /**
+     * Parses the options of a controller's request.
+     *
+     * @param isSearch whether the route accepts {@code allow_partial}
+     */
+    static ReadContext of(HttpServletRequest request, @Nullable JsonObject body, boolean isSearch) {
         var parameters = new QueryParameters(request.getQueryString());
-        return body == null
-                ? of(parameters, null, null)
-                : of(parameters, body.textOrNull(CONSISTENCY), body.textOrNull(READ_FROM));
+        String consistency = body == null ? null : body.textOrNull(CONSISTENCY);
+        String from = body == null ? null : body.textOrNull(READ_FROM);
+        return isSearch
+                ? ofSearch(
+                        parameters,
+                        consistency,
+                        from,
+                        body != null && body.flag(ALLOW_PARTIAL, false))
+                : of(parameters, consistency, from, false);
     }
 
     /**
-     * Combines the options from the query string and the body.
+     * Combines the options of a search from the query string and the body.
      *
      * @param consistency the body's {@code consistency} field, or null
      * @param from the body's {@code read_from} field, or null
+     * @param allowPartial whether the body allows a partial result
      * @throws io.lynse.error.LynseException InvalidArgument if an option is invalid or has
      *     conflicting values
      */
-    static ReadContext of(
-            QueryParameters parameters, @Nullable String consistency, @Nullable String from) {
+    static ReadContext ofSearch(
+            QueryParameters parameters,
+            @Nullable String consistency,
+            @Nullable String from,
+            boolean allowPartial) {
+        return of(
+                parameters,
+                consistency,
+                from,
+                parameters.flag(ALLOW_PARTIAL, false) || allowPartial);
+    }
+
+    private static ReadContext of(
+            QueryParameters parameters,
+            @Nullable String consistency,
+            @Nullable String from,
+            boolean allowPartial) {
         return new ReadContext(
                 parseOption(
                         CONSISTENCY,
                         Consistency.values(),
                         parameters.textOrNull(CONSISTENCY),
                         consistency),
-                parseOption(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from));
+                parseOption(READ_FROM, From.values(), parameters.textOrNull(READ_FROM), from),
+                allowPartial);
     }
 
-    /** Sets the header if the read is unconfirmed. Must be called before the response starts. */
-    static void setUnconfirmedHeader(ReadContext readContext, HttpServletResponse response) {
+    /** Marks an unconfirmed or partial result. Must be called before the response starts. */
+    public static void setHeaders(ReadContext readContext, HttpServletResponse response) {
         readContext.unconfirmed().ifPresent(reason -> response.setHeader(UNCONFIRMED, reason));
+        if (readContext.allowsPartial() && !readContext.coverage().missing().isEmpty()) {
+            response.setHeader(
+                    PARTIAL, String.join(", ", readContext.coverage().missing().keySet()));
+        }
+    }
+
+    /** Returns the {@code coverage} object of a search that allows a partial result. */
+    static Map<String, Object> coverage(ReadContext readContext) {
+        ReadContext.Coverage coverage = readContext.coverage();
+        var missing = new ArrayList<Object>();
+        coverage.missing()
+                .forEach(
+                        (group, reason) ->
+                                missing.add(
+                                        new TreeMap<>(Map.of("group", group, "reason", reason))));
+        return new TreeMap<>(
+                Map.of(
+                        "partial",
+                        !missing.isEmpty(),
+                        "groups",
+                        coverage.groups(),
+                        "responded",
+                        coverage.groups() - missing.size(),
+                        "missing",
+                        missing));
     }
 
     /** Parses one option. The first enum constant is the default. */

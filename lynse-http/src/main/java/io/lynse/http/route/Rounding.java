@@ -1,10 +1,11 @@
 package io.lynse.http.route;
 
-import io.lynse.http.backend.CatalogOperations;
-import io.lynse.model.CollectionInfo;
-import io.lynse.model.CollectionName;
+import io.lynse.http.backend.Backend;
 import io.lynse.model.Hits;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
+
+import java.util.Objects;
 
 /**
  * Implements LynseDB's {@code approx} search: exact scores are rounded to the nearest multiple of
@@ -14,19 +15,27 @@ final class Rounding {
 
     private Rounding() {}
 
-    /**
-     * Rounds the scores if rounding applies to the collection.
-     *
-     * @param eps the rounding step, or 0 for no rounding
-     */
-    static Hits apply(CatalogOperations catalog, CollectionName name, Hits hits, double eps) {
-        return eps == 0 || !applies(catalog.describeCollection(name))
+    /** Rounds the scores if the request asks for it and rounding applies to the searched field. */
+    static Hits apply(Backend backend, SearchRequest search, Hits hits) {
+        return search.rounding() == 0 || !applies(indexMode(backend, search))
                 ? hits
-                : new Hits(hits.ids(), rounded(hits.scores(), eps), hits.fields());
+                : new Hits(hits.ids(), rounded(hits.scores(), search.rounding()), hits.fields());
     }
 
-    private static boolean applies(CollectionInfo info) {
-        IndexMode mode = info.indexMode() == null ? IndexMode.DEFAULT : info.indexMode();
+    private static IndexMode indexMode(Backend backend, SearchRequest search) {
+        if (search.field() == null) {
+            return Objects.requireNonNullElse(
+                    backend.catalog().describeCollection(search.name()).indexMode(),
+                    IndexMode.DEFAULT);
+        }
+        return backend.vectorFields().listVectorFields(search.name()).stream()
+                .filter(field -> field.name().equals(search.field()))
+                .map(VectorField::indexMode)
+                .findFirst()
+                .orElse(IndexMode.DEFAULT);
+    }
+
+    private static boolean applies(IndexMode mode) {
         return !mode.approximate()
                 && switch (mode.metric()) {
                     case IP, L2, COSINE -> true;

@@ -8,7 +8,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
@@ -21,10 +20,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Registers all routes, and passes each controller the part of the {@link Backend} that it uses.
+ * Registers the fast-path and catalog routes, and the argument resolver that all controllers use.
  */
 @Configuration(proxyBeanMethods = false)
-@Import(UnsupportedRoutesController.class)
 public class Routes {
 
     /** The exact paths of the fast-path routes. */
@@ -59,40 +57,14 @@ public class Routes {
     }
 
     @Bean
-    ReadController readController(RouteContext routeContext, Backend backend) {
-        return new ReadController(routeContext, backend.reads());
-    }
-
-    @Bean
-    TombstoneController tombstoneController(RouteContext routeContext, Backend backend) {
-        return new TombstoneController(
-                routeContext,
-                backend.catalog(),
-                backend.writes(),
-                backend.reads(),
-                backend.maintenance());
-    }
-
-    @Bean
     DurabilityController durabilityController(Backend backend) {
         return new DurabilityController(backend.maintenance());
     }
 
     @Bean
-    IndexController indexController(RouteContext routeContext, Backend backend) {
-        return new IndexController(routeContext, backend.maintenance());
-    }
-
-    @Bean
-    SearchController searchController(RouteContext routeContext, Backend backend) {
-        return new SearchController(routeContext, backend.search(), backend.reads());
-    }
-
-    @Bean
     ServletContextInitializer fastPathServlets(RouteContext routeContext, Backend backend) {
         Map<String, HttpServlet> servlets =
-                new LinkedHashMap<>(
-                        new SearchServlets(backend.catalog(), backend.search()).all(routeContext));
+                new LinkedHashMap<>(new SearchServlets(backend).all(routeContext));
         servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(routeContext));
         if (!servlets.keySet().equals(java.util.Set.copyOf(FAST_PATHS))) {
             throw new IllegalStateException("FAST_PATHS does not match the registered servlets");

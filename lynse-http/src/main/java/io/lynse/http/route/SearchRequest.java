@@ -16,20 +16,28 @@ import java.nio.ByteBuffer;
 /**
  * One vector search, parsed from a JSON or binary request.
  *
+ * @param field the named vector field, or null for the main vector
  * @param rounding the step to which scores are rounded, or 0 for no rounding
  */
-record SearchRequest(CollectionName name, Query query, double rounding, ReadContext readContext) {
+record SearchRequest(
+        CollectionName name,
+        @Nullable String field,
+        Query query,
+        HitWindow window,
+        double rounding,
+        ReadContext readContext) {
 
-    static final int K_DEFAULT = 10;
-    static final int BEAM_DEFAULT = 10;
     private static final double EPS_DEFAULT = 1e-4;
 
     static SearchRequest read(JsonReader json, QueryParameters parameters, Limits limits) {
         String database = null;
         String collection = null;
         float[] vector = null;
-        int k = K_DEFAULT;
-        int beam = BEAM_DEFAULT;
+        String field = null;
+        int k = HitWindow.K_DEFAULT;
+        int offset = 0;
+        int beam = RequestValues.BEAM_DEFAULT;
+        boolean allowPartial = false;
         boolean withFields = false;
         boolean approx = false;
         double eps = EPS_DEFAULT;
@@ -41,13 +49,15 @@ record SearchRequest(CollectionName name, Query query, double rounding, ReadCont
                 case "database_name" -> database = json.text();
                 case "collection_name" -> collection = json.text();
                 case "vector" -> vector = json.vector();
-                case "k" -> k = json.nonNegativeInt(K_DEFAULT);
-                case "nprobe" -> beam = json.nonNegativeInt(BEAM_DEFAULT);
+                case "k" -> k = json.nonNegativeInt(HitWindow.K_DEFAULT);
+                case "offset" -> offset = json.nonNegativeInt(0);
+                case "nprobe" -> beam = json.nonNegativeInt(RequestValues.BEAM_DEFAULT);
                 case "return_fields" -> withFields = json.flag(false);
                 case "approx" -> approx = json.flag(false);
                 case "eps" -> eps = json.real();
-                case "where" -> where = condition(json.textOrNull());
-                case "vector_field" -> requireDefaultField(json.textOrNull());
+                case "where" -> where = RequestValues.condition(json.textOrNull());
+                case "vector_field" -> field = RequestValues.namedField(json.textOrNull());
+                case ReadOptions.ALLOW_PARTIAL -> allowPartial = json.flag(false);
                 case ReadOptions.CONSISTENCY -> consistency = json.textOrNull();
                 case ReadOptions.READ_FROM -> from = json.textOrNull();
                 default -> json.skip();
@@ -56,56 +66,52 @@ record SearchRequest(CollectionName name, Query query, double rounding, ReadCont
         if (database == null) throw json.missing("database_name");
         if (collection == null) throw json.missing("collection_name");
         if (vector == null) throw json.missing("vector");
-        Query.Options options =
-                new Query.Options(limits.topK("k", k), withFields, beam).where(where);
-        ReadContext readContext = ReadOptions.of(parameters, consistency, from);
+        var window = HitWindow.of(limits, "k", k, offset);
+        Query.Options options = new Query.Options(window.end(), withFields, beam).where(where);
+        ReadContext readContext = ReadOptions.ofSearch(parameters, consistency, from, allowPartial);
         return new SearchRequest(
                 new CollectionName(database, collection),
+                field,
                 new Query(vector, options),
-                rounding(approx, eps),
+                window,
+                rounding(approx, eps, options),
                 readContext);
     }
 
     static SearchRequest read(QueryParameters parameters, ByteBuffer body, Limits limits) {
         CollectionName name = parameters.collection();
         int dimension = parameters.nonNegativeInt("dim");
-        Query.Options options = options(parameters, limits);
-        requireDefaultField(parameters.textOrNull("vector_field"));
+        var window = HitWindow.of(limits, parameters);
+        Query.Options options = options(parameters, window);
+        String field = RequestValues.namedField(parameters.textOrNull("vector_field"));
         double rounding =
-                rounding(parameters.flag("approx", false), parameters.real("eps", EPS_DEFAULT));
+                rounding(
+                        parameters.flag("approx", false),
+                        parameters.real("eps", EPS_DEFAULT),
+                        options);
         float[] vector =
                 BinaryRequest.vectors(body, "dim", 1, dimension, BinaryRequest.encoding(parameters))
                         .row(0);
         return new SearchRequest(
-                name, new Query(vector, options), rounding, ReadOptions.of(parameters, null, null));
+                name,
+                field,
+                new Query(vector, options),
+                window,
+                rounding,
+                ReadOptions.ofSearch(parameters, null, null, false));
     }
 
     /** Parses the options that single and batch searches share. */
-    static Query.Options options(QueryParameters parameters, Limits limits) {
+    static Query.Options options(QueryParameters parameters, HitWindow window) {
         return new Query.Options(
-                        limits.topK("k", parameters.nonNegativeInt("k", K_DEFAULT)),
+                        window.end(),
                         parameters.flag("return_fields", false),
-                        parameters.nonNegativeInt("nprobe", BEAM_DEFAULT))
-                .where(condition(parameters.textOrNull("where")));
+                        parameters.nonNegativeInt("nprobe", RequestValues.BEAM_DEFAULT))
+                .where(RequestValues.condition(parameters.textOrNull("where")));
     }
 
-    static @Nullable Condition condition(@Nullable String where) {
-        return where == null ? null : new Condition(where);
-    }
-
-    /**
-     * Rejects any vector field except the default one. Named vector fields are not supported yet.
-     */
-    static void requireDefaultField(@Nullable String field) {
-        if (field == null || field.equals("default")) return;
-        throw RouteContext.invalid(
-                "vector_field",
-                "Invalid argument: vector field '"
-                        + field
-                        + "' does not exist (not supported yet: named vector fields)");
-    }
-
-    private static double rounding(boolean approx, double eps) {
-        return approx && Double.isFinite(eps) && eps > 0 ? eps : 0;
+    /** Returns the rounding step. As in LynseDB, a filtered search returns exact scores. */
+    private static double rounding(boolean approx, double eps, Query.Options options) {
+        return approx && options.where() == null && Double.isFinite(eps) && eps > 0 ? eps : 0;
     }
 }

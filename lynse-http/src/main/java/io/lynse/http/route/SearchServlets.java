@@ -1,7 +1,6 @@
 package io.lynse.http.route;
 
-import io.lynse.http.backend.CatalogOperations;
-import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.SearchOperations.BatchSearchResult;
 import io.lynse.http.backend.SearchOperations.SearchResult;
 import io.lynse.http.codec.BinaryRequest;
@@ -10,6 +9,7 @@ import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
@@ -17,6 +17,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.VectorField;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.Objects;
 
 /** The fast-path routes for single and batch vector search, in JSON and binary form. */
 final class SearchServlets {
@@ -32,12 +34,10 @@ final class SearchServlets {
     private static final String DIMENSION_MISMATCH =
             "all batch query vectors must have the same dimension";
 
-    private final CatalogOperations catalog;
-    private final SearchOperations searches;
+    private final Backend backend;
 
-    SearchServlets(CatalogOperations catalog, SearchOperations searches) {
-        this.catalog = catalog;
-        this.searches = searches;
+    SearchServlets(Backend backend) {
+        this.backend = backend;
     }
 
     Map<String, FastPathServlet> all(RouteContext routeContext) {
@@ -63,18 +63,20 @@ final class SearchServlets {
             var search = SearchRequest.read(json(request), query(request), routeContext().limits());
             SearchResult found =
                     run(routeContext(), "/search", search, request, response, deadline);
-            Hits hits = Rounding.apply(catalog, search.name(), found.hits(), search.rounding());
+            Hits hits = found.hits();
             JsonOut out =
-                    start(response, search.name(), 256 + 32 * hits.size())
+                    start(response, search.name(), search.readContext(), 256 + 32 * hits.size())
                             .raw(",\"items\":{\"fields\":");
             fields(out, hits, search.query().options())
                     .raw(",\"ids\":")
                     .ids(hits.ids())
                     .raw(",\"k\":")
-                    .number(search.query().options().k());
+                    .number(search.window().k());
             out.raw(",\"scores\":")
                     .floats(hits.scores())
-                    .raw(",\"vector_field\":\"default\"}}}")
+                    .raw(",\"vector_field\":")
+                    .string(Objects.requireNonNullElse(search.field(), VectorField.DEFAULT_NAME))
+                    .raw("}}}")
                     .finish(response);
         }
     }
@@ -92,7 +94,7 @@ final class SearchServlets {
             SearchResult found =
                     run(routeContext(), "/search_binary", search, request, response, deadline);
             if (found.holdsTextIds()) BinaryResponse.rejectStringIds();
-            Hits hits = Rounding.apply(catalog, search.name(), found.hits(), search.rounding());
+            Hits hits = found.hits();
             BinaryResponse.hits(
                             hits,
                             search.query().options().withFields(),
@@ -113,8 +115,10 @@ final class SearchServlets {
             String database = null;
             String collection = null;
             Vectors queries = null;
-            int k = SearchRequest.K_DEFAULT;
-            int beam = SearchRequest.BEAM_DEFAULT;
+            int k = HitWindow.K_DEFAULT;
+            int offset = 0;
+            boolean allowPartial = false;
+            int beam = RequestValues.BEAM_DEFAULT;
             boolean withFields = false;
             Condition where = null;
             String consistency = null;
@@ -124,10 +128,12 @@ final class SearchServlets {
                     case "database_name" -> database = json.text();
                     case "collection_name" -> collection = json.text();
                     case "vectors" -> queries = json.vectors(DIMENSION_MISMATCH);
-                    case "k" -> k = json.nonNegativeInt(SearchRequest.K_DEFAULT);
-                    case "nprobe" -> beam = json.nonNegativeInt(SearchRequest.BEAM_DEFAULT);
+                    case "k" -> k = json.nonNegativeInt(HitWindow.K_DEFAULT);
+                    case "offset" -> offset = json.nonNegativeInt(0);
+                    case "nprobe" -> beam = json.nonNegativeInt(RequestValues.BEAM_DEFAULT);
                     case "return_fields" -> withFields = json.flag(false);
-                    case "where" -> where = SearchRequest.condition(json.textOrNull());
+                    case "where" -> where = RequestValues.condition(json.textOrNull());
+                    case ReadOptions.ALLOW_PARTIAL -> allowPartial = json.flag(false);
                     case ReadOptions.CONSISTENCY -> consistency = json.textOrNull();
                     case ReadOptions.READ_FROM -> from = json.textOrNull();
                     default -> json.skip();
@@ -138,10 +144,10 @@ final class SearchServlets {
             if (queries == null) throw json.missing("vectors");
             routeContext().limits().batch("queries", queries.count());
             var name = new CollectionName(database, collection);
-            Query.Options options =
-                    new Query.Options(routeContext().limits().topK("k", k), withFields, beam)
-                            .where(where);
-            ReadContext readContext = ReadOptions.of(query(request), consistency, from);
+            var window = HitWindow.of(routeContext().limits(), "k", k, offset);
+            Query.Options options = new Query.Options(window.end(), withFields, beam).where(where);
+            ReadContext readContext =
+                    ReadOptions.ofSearch(query(request), consistency, from, allowPartial);
             BatchSearchResult found =
                     run(
                             routeContext(),
@@ -149,21 +155,24 @@ final class SearchServlets {
                             name,
                             queries,
                             options,
+                            window,
                             request,
                             readContext,
                             deadline);
-            ReadOptions.setUnconfirmedHeader(readContext, response);
-            results(response, name, found, options).finish(response);
+            ReadOptions.setHeaders(readContext, response);
+            results(response, name, found, options, readContext).finish(response);
         }
 
         private static JsonOut results(
                 HttpServletResponse response,
                 CollectionName name,
                 BatchSearchResult found,
-                Query.Options options)
+                Query.Options options,
+                ReadContext readContext)
                 throws IOException {
             JsonOut out =
-                    start(response, name, 256 + found.results().size() * 64).raw(",\"results\":[");
+                    start(response, name, readContext, 256 + found.results().size() * 64)
+                            .raw(",\"results\":[");
             String separator = "";
             for (Hits hits : found.results()) {
                 fields(out.raw(separator).raw("{\"fields\":"), hits, options)
@@ -193,7 +202,8 @@ final class SearchServlets {
                     routeContext()
                             .limits()
                             .batch("n_queries", parameters.nonNegativeInt("n_queries"));
-            Query.Options options = SearchRequest.options(parameters, routeContext().limits());
+            var window = HitWindow.of(routeContext().limits(), parameters);
+            Query.Options options = SearchRequest.options(parameters, window);
             ByteBuffer body = binary(request);
             Vectors queries =
                     BinaryRequest.widened(
@@ -204,7 +214,7 @@ final class SearchServlets {
                                     dimension,
                                     BinaryRequest.encoding(parameters)),
                             BodyFilter.memory(request));
-            ReadContext readContext = ReadOptions.of(parameters, null, null);
+            ReadContext readContext = ReadOptions.ofSearch(parameters, null, null, false);
             BatchSearchResult found =
                     run(
                             routeContext(),
@@ -212,10 +222,11 @@ final class SearchServlets {
                             name,
                             queries,
                             options,
+                            window,
                             request,
                             readContext,
                             deadline);
-            ReadOptions.setUnconfirmedHeader(readContext, response);
+            ReadOptions.setHeaders(readContext, response);
             if (found.holdsTextIds()) BinaryResponse.rejectStringIds();
             BinaryResponse.batch(
                             found.results(),
@@ -232,22 +243,36 @@ final class SearchServlets {
             HttpServletRequest request,
             HttpServletResponse response,
             Deadline deadline) {
+        RequestMemory memory = BodyFilter.memory(request);
         SearchResult found =
                 routeContext.timed(
                         route,
                         search.name(),
-                        search.query().options().k(),
-                        () ->
-                                ResponseLimit.check(
-                                        () ->
-                                                searches.search(
-                                                        search.name(),
-                                                        search.query(),
-                                                        BodyFilter.memory(request),
-                                                        search.readContext(),
-                                                        deadline)));
-        ReadOptions.setUnconfirmedHeader(search.readContext(), response);
-        return found;
+                        search.window().end(),
+                        () -> ResponseLimit.check(() -> find(search, memory, deadline)));
+        ReadOptions.setHeaders(search.readContext(), response);
+        Hits hits = Rounding.apply(backend, search, search.window().apply(found.hits(), memory));
+        return new SearchResult(hits, found.holdsTextIds());
+    }
+
+    private SearchResult find(SearchRequest search, RequestMemory memory, Deadline deadline) {
+        String field = search.field();
+        return field == null
+                ? backend.search()
+                        .search(
+                                search.name(),
+                                search.query(),
+                                memory,
+                                search.readContext(),
+                                deadline)
+                : backend.vectorFields()
+                        .searchVectorField(
+                                search.name(),
+                                field,
+                                search.query(),
+                                memory,
+                                search.readContext(),
+                                deadline);
     }
 
     private BatchSearchResult run(
@@ -256,37 +281,51 @@ final class SearchServlets {
             CollectionName name,
             Vectors queries,
             Query.Options options,
+            HitWindow window,
             HttpServletRequest request,
             ReadContext readContext,
             Deadline deadline) {
         if (queries.count() == 0) {
             // An empty batch still fails if the collection does not exist.
-            catalog.describeCollection(name);
+            backend.catalog().describeCollection(name);
             return new BatchSearchResult(new ArrayList<>(), false);
         }
-        return routeContext.timed(
-                route,
-                name,
-                options.k(),
-                () ->
-                        ResponseLimit.check(
-                                () ->
-                                        searches.batchSearch(
-                                                name,
-                                                queries,
-                                                options,
-                                                BodyFilter.memory(request),
-                                                readContext,
-                                                deadline)));
+        RequestMemory memory = BodyFilter.memory(request);
+        BatchSearchResult found =
+                routeContext.timed(
+                        route,
+                        name,
+                        options.k(),
+                        () ->
+                                ResponseLimit.check(
+                                        () ->
+                                                backend.search()
+                                                        .batchSearch(
+                                                                name,
+                                                                queries,
+                                                                options,
+                                                                memory,
+                                                                readContext,
+                                                                deadline)));
+        if (window.offset() == 0) return found;
+        return new BatchSearchResult(
+                found.results().stream().map(hits -> window.apply(hits, memory)).toList(),
+                found.holdsTextIds());
     }
 
-    private static JsonOut start(HttpServletResponse response, CollectionName name, int expected)
+    private static JsonOut start(
+            HttpServletResponse response,
+            CollectionName name,
+            ReadContext readContext,
+            int expected)
             throws IOException {
-        return FastPathServlet.jsonOut(response, expected)
-                .raw("{\"status\":\"success\",\"params\":{\"collection_name\":")
-                .string(name.collection())
-                .raw(",\"database_name\":")
-                .string(name.database());
+        JsonOut out =
+                FastPathServlet.jsonOut(response, expected)
+                        .raw("{\"status\":\"success\",\"params\":{\"collection_name\":")
+                        .string(name.collection());
+        if (readContext.allowsPartial())
+            out.raw(",\"coverage\":").object(ReadOptions.coverage(readContext));
+        return out.raw(",\"database_name\":").string(name.database());
     }
 
     private static JsonOut fields(JsonOut out, Hits hits, Query.Options options) {

@@ -191,7 +191,10 @@ final class WriteServlets {
                                 BodyFilter.memory(request),
                                 deadline);
             }
-            sendIds(response, name, written, returnIds);
+            // A LynseDB node always sends the count, and a LynseDB coordinator can send the ids.
+            Envelope envelope = Envelope.of(name).with("n_vectors", written.size());
+            if (returnIds) envelope.with("ids", written);
+            envelope.send(response, 128 + (returnIds ? 12 * written.size() : 0));
         }
     }
 

@@ -1,6 +1,6 @@
 /**
- * The HTTP routes. Fast-path routes are servlets on exact paths. All others are controllers, one
- * per subject.
+ * The fast-path servlets, the controllers for databases and collections, and the request and
+ * response handling that the controllers of other packages share.
  */
 @NullMarked
 package io.lynse.http.route;

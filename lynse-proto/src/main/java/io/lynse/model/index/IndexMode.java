@@ -44,6 +44,12 @@ public record IndexMode(String text, Family family, Metric metric) {
     private static final Pattern SPANN = Pattern.compile("(" + DENSE + ")(-SQ8)?");
     private static final Pattern METRIC = Pattern.compile("JENSEN-SHANNON|BRAY-CURTIS|[A-Z0-9]+");
 
+    /** Returns the mode of an exact scan with the given metric. */
+    public static IndexMode flat(Metric metric) {
+        String name = metric == Metric.COSINE ? "COS" : metric.name().replace('_', '-');
+        return new IndexMode("FLAT-" + name, Family.FLAT, metric);
+    }
+
     /** Parses a mode, ignoring case. Returns empty if the text is not a valid mode. */
     public static Optional<IndexMode> parse(String input) {
         String text = input.strip().toUpperCase(Locale.ROOT);

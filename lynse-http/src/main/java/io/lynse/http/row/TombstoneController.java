@@ -1,12 +1,17 @@
-package io.lynse.http.route;
+package io.lynse.http.row;
 
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.ReadOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.RequestValues;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
@@ -26,23 +31,43 @@ final class TombstoneController {
     private final WriteOperations writes;
     private final ReadOperations reads;
     private final MaintenanceOperations maintenance;
+    private final FilteredDelete filteredDelete;
 
     TombstoneController(
             RouteContext context,
             CatalogOperations catalog,
             WriteOperations writes,
             ReadOperations reads,
-            MaintenanceOperations maintenance) {
+            MaintenanceOperations maintenance,
+            FilteredDelete filteredDelete) {
         this.context = context;
         this.catalog = catalog;
         this.writes = writes;
         this.reads = reads;
         this.maintenance = maintenance;
+        this.filteredDelete = filteredDelete;
     }
 
     @PostMapping("/delete")
-    Envelope delete(JsonObject body, @Nullable IdempotencyKey key, Deadline deadline) {
-        return setTombstones(body, true, key, deadline);
+    Envelope delete(
+            JsonObject body,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
+        Condition where = RequestValues.condition(body.textOrNull("where"));
+        if (where == null) return setTombstones(body, true, key, deadline);
+        CollectionName name = body.collection();
+        Ids ids = body.idsOrNull("ids");
+        long deleted = 0;
+        if (ids == null) {
+            deleted = filteredDelete.all(name, where, memory, deadline);
+        } else if (context.limits().batch("ids", ids.size()) > 0) {
+            deleted = filteredDelete.among(name, ids, where, deadline);
+        } else {
+            catalog.describeCollection(name);
+        }
+        context.audit("delete_where", name);
+        return Envelope.of(name).with("status", "ok").with("deleted", deleted);
     }
 
     @PostMapping("/restore")

@@ -1,39 +1,37 @@
-package io.lynse.http.route;
+package io.lynse.http.row;
 
 import io.lynse.http.backend.ReadOperations;
+import io.lynse.http.codec.BinaryOut;
 import io.lynse.http.codec.BinaryResponse;
 import io.lynse.http.codec.JsonObject;
-import io.lynse.http.codec.JsonOut;
 import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.ReadOptions;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
-import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.ReadContext;
 import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
-import io.lynse.model.field.Fields;
 
 import jakarta.servlet.http.HttpServletResponse;
 
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/** The routes that read stored rows, including rows with a tombstone. */
+/** The routes that read stored rows by id or position, including rows with a tombstone. */
 @Controller
 final class ReadController {
 
     private static final int N_DEFAULT = 5;
-    private static final RowSelection ALL = new RowSelection.Head(Integer.MAX_VALUE);
 
     private final RouteContext context;
     private final ReadOperations reads;
@@ -43,60 +41,6 @@ final class ReadController {
         this.reads = reads;
     }
 
-    @PostMapping("/query")
-    Envelope query(
-            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
-        CollectionName name = body.collection();
-        boolean idsOnly = body.flag("return_ids_only", false);
-        Rows rows = readRows(name, selection(body), false, !idsOnly, memory, readContext, deadline);
-        return Envelope.of(name)
-                .with(
-                        "result",
-                        idsOnly ? rows.ids() : (JsonOut.Part) out -> writeRecords(rows, out));
-    }
-
-    @PostMapping("/query_vectors")
-    Envelope queryVectors(
-            JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
-        CollectionName name = body.collection();
-        Rows rows = readRows(name, selection(body), true, true, memory, readContext, deadline);
-        return Envelope.of(name).with("result", triple(rows));
-    }
-
-    private RowSelection selection(JsonObject body) {
-        Condition where = SearchRequest.condition(body.textOrNull("where"));
-        if (where != null) return new RowSelection.Where(where);
-        Ids ids = body.idsOrNull("filter_ids");
-        if (ids == null) return ALL;
-        context.limits().batch("filter_ids", ids.size());
-        return new RowSelection.ById(ids);
-    }
-
-    /**
-     * Writes each row's fields, with the row id under {@code id}. The id replaces any field of that
-     * name.
-     */
-    private static void writeRecords(Rows rows, JsonOut out) {
-        out.raw("[");
-        for (int row = 0; row < rows.size(); row++) {
-            if (row > 0) out.raw(",");
-            Fields fields = rows.fields().get(row);
-            Map<String, @Nullable Object> record =
-                    fields == null ? new LinkedHashMap<>() : fields.toMap();
-            record.put("id", rows.ids().get(row));
-            out.object(record);
-        }
-        out.raw("]");
-    }
-
-    /** Returns the vectors, ids and fields as three lists of equal length. */
-    private static List<Object> triple(Rows rows) {
-        return List.of(
-                rows.vectors(),
-                rows.ids(),
-                (JsonOut.Part) out -> out.fields(rows.fields(), rows.size()));
-    }
-
     @PostMapping("/read_by_only_id")
     Envelope readById(
             JsonObject body, RequestMemory memory, ReadContext readContext, Deadline deadline) {
@@ -104,7 +48,7 @@ final class ReadController {
         body.require("id");
         var selection = new RowSelection.ById(requestedIds(body));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
-        return Envelope.of(name).with("item", triple(rows));
+        return Envelope.of(name).with("item", RowJson.triple(rows));
     }
 
     /** Parses {@code id}, which is one id or a list of ids. */
@@ -133,7 +77,7 @@ final class ReadController {
                 new RowSelection.Head(
                         context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
-        return Envelope.of(name).with("head", triple(rows));
+        return Envelope.of(name).with("head", RowJson.triple(rows));
     }
 
     @PostMapping("/tail")
@@ -144,7 +88,7 @@ final class ReadController {
                 new RowSelection.Tail(
                         context.limits().topK("n", body.nonNegativeInt("n", N_DEFAULT)));
         Rows rows = readRows(name, selection, true, true, memory, readContext, deadline);
-        return Envelope.of(name).with("tail", triple(rows));
+        return Envelope.of(name).with("tail", RowJson.triple(rows));
     }
 
     @GetMapping("/head_binary")
@@ -182,13 +126,15 @@ final class ReadController {
     private static void sendBinary(
             Rows rows, RequestMemory memory, ReadContext readContext, HttpServletResponse response)
             throws IOException {
-        ReadOptions.setUnconfirmedHeader(readContext, response);
+        ReadOptions.setHeaders(readContext, response);
         ResponseLimit.countHeap(
                 memory, BinaryResponse.FIELD_COPIES * rows.fields().bytes().remaining());
+        response.setContentType("application/octet-stream");
         BinaryResponse.rows(
                         rows,
-                        FastPathServlet.binaryOut(
-                                response, 64 + rows.size() * rows.vectors().rowBytes()))
+                        new BinaryOut(
+                                64 + rows.size() * rows.vectors().rowBytes(),
+                                response.getOutputStream()))
                 .finish(response);
     }
 

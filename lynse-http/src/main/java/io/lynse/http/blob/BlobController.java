@@ -1,0 +1,132 @@
+package io.lynse.http.blob;
+
+import io.lynse.http.backend.BlobOperations;
+import io.lynse.http.codec.BinaryRequest;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.codec.QueryParameters;
+import io.lynse.http.error.HttpRejection;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.ReadOptions;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
+import io.lynse.model.blob.BlobLimits;
+import io.lynse.model.blob.BlobRange;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** The routes that store, read and delete the blobs of a collection. */
+@Controller
+final class BlobController {
+
+    private static final int PART_BYTES = 64 * 1024;
+
+    private final BlobOperations blobs;
+
+    BlobController(BlobOperations blobs) {
+        this.blobs = blobs;
+    }
+
+    @PostMapping("/write_blob")
+    Envelope write(
+            QueryParameters parameters,
+            HttpServletRequest request,
+            RequestMemory memory,
+            Deadline deadline)
+            throws IOException {
+        CollectionName name = parameters.collection();
+        String key = checkedKey(parameters.text("key"));
+        long declared = request.getContentLengthLong();
+        checkSize(declared);
+        ByteBuffer content = BinaryRequest.readAll(request.getInputStream(), declared, memory);
+        checkSize(content.remaining());
+        if (content.remaining() < declared) {
+            throw new IOException(
+                    "it ended after " + content.remaining() + " of " + declared + " bytes");
+        }
+        blobs.writeBlob(name, key, content, memory, deadline);
+        return Envelope.of(name).with("written", true);
+    }
+
+    @GetMapping("/read_blob")
+    void read(
+            QueryParameters parameters,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline,
+            HttpServletResponse response)
+            throws IOException {
+        CollectionName name = parameters.collection();
+        String key = checkedKey(parameters.text("key"));
+        var range =
+                new BlobRange(
+                        parameters.nonNegativeLong("offset", 0),
+                        parameters.nonNegativeLong("length", Long.MAX_VALUE));
+        Optional<ByteBuffer> found =
+                ResponseLimit.check(
+                        () -> blobs.readBlob(name, key, range, memory, readContext, deadline));
+        ReadOptions.setHeaders(readContext, response);
+        if (found.isEmpty()) {
+            response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+            return;
+        }
+        ByteBuffer content = found.get().duplicate();
+        response.setContentType("application/octet-stream");
+        response.setContentLength(content.remaining());
+        OutputStream out = response.getOutputStream();
+        var part = new byte[Math.min(PART_BYTES, content.remaining())];
+        while (content.hasRemaining()) {
+            int length = Math.min(part.length, content.remaining());
+            content.get(part, 0, length);
+            out.write(part, 0, length);
+        }
+    }
+
+    @PostMapping("/delete_blob")
+    Envelope delete(JsonObject body, Deadline deadline) {
+        CollectionName name = body.collection();
+        return Envelope.of(name)
+                .with("deleted", blobs.deleteBlob(name, checkedKey(body.text("key")), deadline));
+    }
+
+    private static String checkedKey(String key) {
+        if (key.isEmpty())
+            throw RouteContext.invalid("key", "Invalid argument: blob key must not be empty");
+        if (key.length() > BlobLimits.KEY_BYTES_MAX
+                || key.getBytes(StandardCharsets.UTF_8).length > BlobLimits.KEY_BYTES_MAX) {
+            throw RouteContext.invalid(
+                    "key",
+                    "Invalid argument: blob key cannot exceed "
+                            + BlobLimits.KEY_BYTES_MAX
+                            + " bytes");
+        }
+        return key;
+    }
+
+    private static void checkSize(long bytes) {
+        if (bytes > BlobLimits.BLOB_BYTES_MAX) {
+            throw new HttpRejection(
+                    413,
+                    "payload_too_large",
+                    "The body has "
+                            + bytes
+                            + " bytes, but the limit for a blob is "
+                            + BlobLimits.BLOB_BYTES_MAX
+                            + " bytes. Split the content across several keys.");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The routes that store, read and delete blobs. */
+@NullMarked
+package io.lynse.http.blob;
+
+import org.jspecify.annotations.NullMarked;

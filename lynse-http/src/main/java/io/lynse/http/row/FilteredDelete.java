@@ -1,0 +1,72 @@
+package io.lynse.http.row;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowCursor;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+
+/**
+ * Deletes the rows that match a filter, one page of ids per write. Each write checks the filter
+ * again, so a row that has stopped matching is kept. The delete as a whole is not atomic.
+ */
+final class FilteredDelete {
+
+    static final int PAGE_ROWS = 10_000;
+
+    private final FilterOperations filters;
+
+    FilteredDelete(FilterOperations filters) {
+        this.filters = filters;
+    }
+
+    /** Deletes the given rows that match, and returns their number. */
+    long among(CollectionName name, Ids ids, Condition where, Deadline deadline) {
+        return filters.deleteMatching(name, ids, where, deadline);
+    }
+
+    /**
+     * Deletes all rows that match, and returns their number.
+     *
+     * @throws LynseException OutcomeUnknown if a step fails after rows were deleted
+     */
+    long all(CollectionName name, Condition where, RequestMemory memory, Deadline deadline) {
+        var scope = new RowScope(where, RowScope.Tombstones.EXCLUDE);
+        long deleted = 0;
+        RowCursor after = null;
+        try {
+            do {
+                try (RequestMemory pageMemory = memory.sibling()) {
+                    RowPage page =
+                            filters.readPage(
+                                    name,
+                                    new PageRequest(scope, after, PAGE_ROWS, false, false, false),
+                                    pageMemory,
+                                    ReadContext.defaults(),
+                                    deadline);
+                    if (page.rows().size() > 0)
+                        deleted += among(name, page.rows().ids(), where, deadline);
+                    after = page.next();
+                }
+            } while (after != null);
+            return deleted;
+        } catch (LynseException failed) {
+            // Most errors promise that nothing was written.
+            if (deleted == 0) throw failed;
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown(
+                            "The delete stopped after at least "
+                                    + deleted
+                                    + " rows. Send the request again to delete the rest. Cause: "
+                                    + failed.error().message()));
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.lynse.http.row;
+
+import io.lynse.http.backend.Backend;
+import io.lynse.http.route.RouteContext;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Registers the routes that read, count and delete rows. */
+@Configuration(proxyBeanMethods = false)
+public class RowRoutes {
+
+    @Bean
+    ReadController readController(RouteContext routeContext, Backend backend) {
+        return new ReadController(routeContext, backend.reads());
+    }
+
+    @Bean
+    QueryController queryController(RouteContext routeContext, Backend backend) {
+        return new QueryController(routeContext, backend.reads(), backend.filters());
+    }
+
+    @Bean
+    TombstoneController tombstoneController(RouteContext routeContext, Backend backend) {
+        return new TombstoneController(
+                routeContext,
+                backend.catalog(),
+                backend.writes(),
+                backend.reads(),
+                backend.maintenance(),
+                new FilteredDelete(backend.filters()));
+    }
+}

@@ -1,0 +1,143 @@
+package io.lynse.http.search;
+
+import io.lynse.http.backend.Backend;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.AllowsPartial;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.HitWindow;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionStats;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.ReadContext;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.page.RowScope;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * The route that runs a vector search and reports its cost in LynseDB's terms. A value that was not
+ * measured is null.
+ */
+@Controller
+final class ProfileController {
+
+    private final RouteContext context;
+    private final Backend backend;
+
+    ProfileController(RouteContext context, Backend backend) {
+        this.context = context;
+        this.backend = backend;
+    }
+
+    /**
+     * The row counts of a profile.
+     *
+     * @param matches the rows that match the filter, including deleted rows
+     * @param candidates the live rows that match the filter, which an exact scan scores
+     */
+    private record RowCounts(
+            @Nullable Long total,
+            @Nullable Long matches,
+            @Nullable Long candidates,
+            long filterNanos) {
+        static final RowCounts UNKNOWN = new RowCounts(null, null, null, 0);
+    }
+
+    @PostMapping("/search_profile")
+    Envelope profile(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext readContext,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        float[] vector = body.vector("vector");
+        var window = HitWindow.of(context.limits(), body);
+        var query = new Query(vector, SearchJson.options(body, window.end()));
+        Condition where = query.options().where();
+
+        // The search runs first. A count would leave the filter's result in the cache.
+        long start = System.nanoTime();
+        Hits found =
+                ResponseLimit.check(
+                                () ->
+                                        backend.search()
+                                                .search(name, query, memory, readContext, deadline))
+                        .hits();
+        long searchNanos = System.nanoTime() - start;
+        Hits hits = window.apply(found, memory);
+        RowCounts counts =
+                readContext.coverage().missing().isEmpty()
+                        ? ResponseLimit.check(
+                                () -> count(name, where, memory, readContext, deadline))
+                        : RowCounts.UNKNOWN;
+        IndexMode mode =
+                Objects.requireNonNullElse(
+                        backend.catalog().describeCollection(name).indexMode(), IndexMode.DEFAULT);
+
+        var profile = new TreeMap<String, @Nullable Object>();
+        profile.put("query_kind", "vector");
+        profile.put("vector_field", VectorField.DEFAULT_NAME);
+        profile.put(
+                "index_path",
+                mode.usesGraph()
+                        ? "ann_index"
+                        : where != null ? "flat_mmap_filtered" : "flat_mmap");
+        profile.put("total_vectors", counts.total());
+        profile.put("filter_expression", where == null ? null : where.text());
+        profile.put("filter_matches", counts.matches());
+        profile.put("scanned_vectors", mode.usesGraph() ? null : counts.candidates());
+        profile.put("result_count", hits.size());
+        profile.put("filter_us", counts.filterNanos() / 1000);
+        profile.put("search_us", searchNanos / 1000);
+        profile.put("rerank_us", 0);
+        profile.put("total_us", (System.nanoTime() - start) / 1000);
+        return Envelope.of(name)
+                .with(
+                        "items",
+                        SearchJson.items(hits, window, query.options().withFields(), mode.text()))
+                .with("profile", profile);
+    }
+
+    private RowCounts count(
+            CollectionName name,
+            @Nullable Condition where,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline) {
+        CollectionStats stats = backend.reads().stats(name, false, readContext, deadline);
+        if (where == null) return new RowCounts(stats.rows(), null, stats.live(), 0);
+        long start = System.nanoTime();
+        long matches =
+                backend.filters()
+                        .count(
+                                name,
+                                new RowScope(where, RowScope.Tombstones.INCLUDE),
+                                memory,
+                                readContext,
+                                deadline);
+        long filterNanos = System.nanoTime() - start;
+        long live =
+                stats.tombstones() == 0
+                        ? matches
+                        : backend.filters()
+                                .count(
+                                        name,
+                                        new RowScope(where, RowScope.Tombstones.EXCLUDE),
+                                        memory,
+                                        readContext,
+                                        deadline);
+        return new RowCounts(stats.rows(), matches, live, filterNanos);
+    }
+}

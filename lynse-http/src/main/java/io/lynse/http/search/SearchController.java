@@ -1,0 +1,248 @@
+package io.lynse.http.search;
+
+import io.lynse.http.backend.Backend;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.AllowsPartial;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.HitWindow;
+import io.lynse.http.route.RequestValues;
+import io.lynse.http.route.ResponseLimit;
+import io.lynse.http.route.RouteContext;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.Ids;
+import io.lynse.model.Query;
+import io.lynse.model.ReadContext;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.field.FieldBlock;
+import io.lynse.model.field.Fields;
+import io.lynse.model.text.TextQuery;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The routes for range, text, sparse and hybrid search. */
+@Controller
+final class SearchController {
+
+    private static final int MAX_RESULTS_DEFAULT = 1000;
+    private static final int CANDIDATES_PER_HIT = 4;
+    private static final float RRF_K_DEFAULT = 60;
+    // The approximate heap size of a fused row, including its id and its hash table entry.
+    private static final long FUSED_ROW_BYTES = 128;
+
+    private final RouteContext context;
+    private final Backend backend;
+
+    SearchController(RouteContext context, Backend backend) {
+        this.context = context;
+        this.backend = backend;
+    }
+
+    @PostMapping("/search_range")
+    Envelope range(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext readContext,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        float[] vector = body.vector("vector");
+        double threshold = body.real("threshold");
+        var window =
+                HitWindow.of(
+                        context.limits(),
+                        "max_results",
+                        body.nonNegativeInt("max_results", MAX_RESULTS_DEFAULT),
+                        body.nonNegativeInt("offset", 0));
+        var query =
+                new Query(
+                        vector,
+                        new Query.Options(window.end(), false, 0, OptionalDouble.of(threshold))
+                                .where(RequestValues.condition(body.textOrNull("where"))));
+        Hits hits =
+                run(
+                        "/search_range",
+                        name,
+                        window,
+                        memory,
+                        () ->
+                                backend.search()
+                                        .search(name, query, memory, readContext, deadline)
+                                        .hits());
+        return Envelope.of(name)
+                .with(
+                        "result",
+                        new TreeMap<>(Map.of("ids", hits.ids(), "distances", hits.scores())));
+    }
+
+    @PostMapping({"/bm25_search", "/text_search"})
+    Envelope text(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext readContext,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        var window = HitWindow.of(context.limits(), body);
+        TextQuery query = SearchJson.textQuery(body, SearchJson.options(body, window.end()));
+        Hits hits =
+                run(
+                        "/bm25_search",
+                        name,
+                        window,
+                        memory,
+                        () ->
+                                backend.text()
+                                        .searchText(name, query, memory, readContext, deadline));
+        return Envelope.of(name)
+                .with("items", SearchJson.items(hits, window, query.withFields(), "BM25-INVERTED"));
+    }
+
+    @PostMapping("/sparse_search")
+    Envelope sparse(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext readContext,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        SparseVector vector = body.sparseVector("vector");
+        var window = HitWindow.of(context.limits(), body);
+        Query.Options options = SearchJson.options(body, window.end());
+        Hits hits =
+                run(
+                        "/sparse_search",
+                        name,
+                        window,
+                        memory,
+                        () ->
+                                backend.vectorFields()
+                                        .searchSparse(
+                                                name,
+                                                vector,
+                                                options,
+                                                memory,
+                                                readContext,
+                                                deadline));
+        return Envelope.of(name)
+                .with(
+                        "items",
+                        SearchJson.items(hits, window, options.withFields(), "SPARSE-FLAT-IP"));
+    }
+
+    /**
+     * Fuses the two rankings of the whole collection, so the result is the same in every layout.
+     */
+    @PostMapping("/hybrid_search")
+    Envelope hybrid(
+            JsonObject body,
+            RequestMemory memory,
+            @AllowsPartial ReadContext readContext,
+            Deadline deadline) {
+        CollectionName name = body.collection();
+        var window = HitWindow.of(context.limits(), body);
+        Query.Options options = SearchJson.options(body, candidates(body, window));
+        Query vector = body.has("vector") ? new Query(body.vector("vector"), options) : null;
+        TextQuery text = body.has("text") ? SearchJson.textQuery(body, options) : null;
+        if (vector == null && text == null) {
+            throw RouteContext.invalid(
+                    "vector", "Invalid argument: hybrid_search requires a vector, text, or both");
+        }
+        String field = RequestValues.namedField(body.textOrNull("vector_field"));
+        float vectorWeight = body.real("vector_weight", 1);
+        float textWeight = body.real("text_weight", 1);
+        float rankConstant = body.real("rrf_k", RRF_K_DEFAULT);
+        // As in LynseDB, an unknown method means reciprocal rank fusion.
+        String method = Objects.requireNonNullElse(body.textOrNull("fusion"), "rrf");
+        Fusion fusion =
+                method.equalsIgnoreCase("weighted")
+                        ? new Fusion.Weighted()
+                        : new Fusion.ReciprocalRank(rankConstant);
+
+        Supplier<Hits> search =
+                () -> {
+                    Hits byVector =
+                            vector == null
+                                    ? Hits.NONE
+                                    : searchVector(
+                                            name, field, vector, memory, readContext, deadline);
+                    Hits byText =
+                            text == null
+                                    ? Hits.NONE
+                                    : backend.text()
+                                            .searchText(name, text, memory, readContext, deadline);
+                    memory.countHeap(
+                            FUSED_ROW_BYTES * byVector.size() + FUSED_ROW_BYTES * byText.size());
+                    var rankings =
+                            List.of(
+                                    new Fusion.Ranking(byVector, vectorWeight),
+                                    new Fusion.Ranking(byText, textWeight));
+                    return toHits(
+                            fusion.fuse(rankings, window.end()), options.withFields(), memory);
+                };
+        Hits hits = run("/hybrid_search", name, window, memory, search);
+        Map<String, Object> items =
+                SearchJson.items(hits, window, options.withFields(), fusion.label());
+        items.put("fusion", method);
+        return Envelope.of(name).with("items", items);
+    }
+
+    /**
+     * Returns the number of hits to take from each ranking. The default never exceeds the limit.
+     */
+    private int candidates(JsonObject body, HitWindow window) {
+        int max = context.limits().topKMax() > 0 ? context.limits().topKMax() : Integer.MAX_VALUE;
+        int byDefault = (int) Math.min((long) CANDIDATES_PER_HIT * window.end(), max);
+        int requested =
+                context.limits()
+                        .topK("candidate_limit", body.nonNegativeInt("candidate_limit", byDefault));
+        return Math.max(requested, window.end());
+    }
+
+    private Hits searchVector(
+            CollectionName name,
+            @Nullable String field,
+            Query query,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline) {
+        return field == null
+                ? backend.search().search(name, query, memory, readContext, deadline).hits()
+                : backend.vectorFields()
+                        .searchVectorField(name, field, query, memory, readContext, deadline)
+                        .hits();
+    }
+
+    private static Hits toHits(List<Fusion.Fused> rows, boolean withFields, RequestMemory memory) {
+        Ids ids = Ids.of(rows.stream().map(Fusion.Fused::id).toList());
+        var scores = new float[rows.size()];
+        for (int i = 0; i < scores.length; i++) scores[i] = rows.get(i).score();
+        if (!withFields) return new Hits(ids, scores, FieldBlock.NONE);
+        var fields = new FieldBlock.Builder(rows.size(), memory);
+        for (Fusion.Fused row : rows) {
+            fields.add(
+                    Objects.requireNonNullElse(
+                            row.source().fields().get(row.position()), Fields.EMPTY));
+        }
+        return new Hits(ids, scores, fields.build());
+    }
+
+    private Hits run(
+            String route,
+            CollectionName name,
+            HitWindow window,
+            RequestMemory memory,
+            Supplier<Hits> search) {
+        return window.apply(
+                context.timed(route, name, window.end(), () -> ResponseLimit.check(search)),
+                memory);
+    }
+}

@@ -1,0 +1,22 @@
+package io.lynse.http.search;
+
+import io.lynse.http.backend.Backend;
+import io.lynse.http.route.RouteContext;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Registers the search routes outside the fast path. */
+@Configuration(proxyBeanMethods = false)
+public class SearchRoutes {
+
+    @Bean
+    SearchController searchController(RouteContext routeContext, Backend backend) {
+        return new SearchController(routeContext, backend);
+    }
+
+    @Bean
+    ProfileController profileController(RouteContext routeContext, Backend backend) {
+        return new ProfileController(routeContext, backend);
+    }
+}

@@ -1,0 +1,94 @@
+package io.lynse.http.vector;
+
+import io.lynse.http.backend.CatalogOperations;
+import io.lynse.http.backend.VectorFieldOperations;
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.RequestValues;
+import io.lynse.http.route.RouteContext;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.ElementType;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The routes that create and list vector fields. */
+@Controller
+final class VectorFieldController {
+
+    private final RouteContext context;
+    private final CatalogOperations catalog;
+    private final VectorFieldOperations fields;
+
+    VectorFieldController(
+            RouteContext context, CatalogOperations catalog, VectorFieldOperations fields) {
+        this.context = context;
+        this.catalog = catalog;
+        this.fields = fields;
+    }
+
+    @PostMapping("/create_vector_field")
+    Envelope create(JsonObject body, Deadline deadline) {
+        CollectionName name = body.collection();
+        String fieldName = VectorFieldRules.name(body.text("field_name"));
+        body.require("dim");
+        var field =
+                new VectorField(
+                        fieldName,
+                        VectorFieldRules.dimension(body.nonNegativeInt("dim", 0)),
+                        RequestValues.elementType(body.textOrNull("dtypes")),
+                        VectorFieldRules.mode(
+                                body.textOrNull("metric"), body.textOrNull("index_mode")),
+                        IndexParameters.NONE);
+        VectorFieldRules.requireDimension(field.indexMode(), field.dimension());
+        fields.createVectorField(name, field, deadline);
+        context.audit("create_vector_field", name);
+        return Envelope.of(name).with("field", describe(field));
+    }
+
+    @PostMapping("/list_vector_fields")
+    Envelope list(JsonObject body) {
+        CollectionName name = body.collection();
+        CollectionInfo info = catalog.describeCollection(name);
+        var described = new ArrayList<Map<String, Object>>();
+        described.add(
+                describe(
+                        VectorField.DEFAULT_NAME,
+                        info.dimension(),
+                        info.elementType(),
+                        Objects.requireNonNullElse(info.indexMode(), IndexMode.DEFAULT)));
+        for (VectorField field : fields.listVectorFields(name)) described.add(describe(field));
+        return Envelope.of(name).with("fields", described);
+    }
+
+    private static Map<String, Object> describe(VectorField field) {
+        return describe(field.name(), field.dimension(), field.elementType(), field.indexMode());
+    }
+
+    private static Map<String, Object> describe(
+            String name, int dimension, ElementType elementType, IndexMode mode) {
+        return new TreeMap<>(
+                Map.of(
+                        "dimension",
+                        dimension,
+                        "dtypes",
+                        elementType.text(),
+                        "index_mode",
+                        mode.text(),
+                        "metric",
+                        mode.metric().name().toLowerCase(Locale.ROOT),
+                        "name",
+                        name));
+    }
+}

@@ -1,0 +1,114 @@
+package io.lynse.http.row;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.InMemoryDatabases;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.ElementType;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.RowBatch;
+import io.lynse.model.Vectors;
+import io.lynse.model.WriteKind;
+import io.lynse.model.field.FieldBlock;
+import io.lynse.model.field.Fields;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+class FilteredDeleteTest {
+
+    private static final CollectionName NAME = new CollectionName("d", "c");
+    private static final Condition WHERE = new Condition("old");
+    private static final int ROWS = FilteredDelete.PAGE_ROWS + 3;
+
+    private final InMemoryDatabases databases = new InMemoryDatabases(false);
+    private final RequestMemory memory = RequestMemory.unbounded();
+    private final Deadline deadline = Deadline.after(Duration.ofMinutes(5));
+
+    @BeforeEach
+    void fill() {
+        databases.createDatabase("d", false, deadline);
+        databases.openCollection(
+                NAME, new CollectionSpec(1, ElementType.FLOAT32, null), false, deadline);
+        List<@Nullable Fields> fields =
+                new ArrayList<>(Collections.nCopies(ROWS, Fields.of(Map.of("old", true))));
+        databases.write(
+                NAME,
+                new RowBatch(
+                        WriteKind.ADD,
+                        Vectors.of(new float[ROWS][1]),
+                        Ids.range(0, ROWS),
+                        FieldBlock.of(fields)),
+                null,
+                memory,
+                deadline);
+    }
+
+    @Test
+    void deletesEveryPage() {
+        assertThat(new FilteredDelete(databases).all(NAME, WHERE, memory, deadline))
+                .isEqualTo(ROWS);
+        assertThat(databases.stats(NAME, false, ReadContext.defaults(), deadline).live()).isZero();
+    }
+
+    @Test
+    void doesNotClaimThatNothingWasWrittenIfALaterPageFails() {
+        var failing =
+                new FilterOperations() {
+                    @Override
+                    public RowPage readPage(
+                            CollectionName name,
+                            PageRequest request,
+                            RequestMemory pageMemory,
+                            ReadContext reading,
+                            Deadline until) {
+                        if (request.after() != null)
+                            throw new LynseException(
+                                    new LynseError.Unavailable(
+                                            "no primary", Duration.ofSeconds(1)));
+                        return databases.readPage(name, request, pageMemory, reading, until);
+                    }
+
+                    @Override
+                    public long count(
+                            CollectionName name,
+                            RowScope scope,
+                            RequestMemory pageMemory,
+                            ReadContext reading,
+                            Deadline until) {
+                        return databases.count(name, scope, pageMemory, reading, until);
+                    }
+
+                    @Override
+                    public long deleteMatching(
+                            CollectionName name, Ids ids, Condition where, Deadline until) {
+                        return databases.deleteMatching(name, ids, where, until);
+                    }
+                };
+        assertThatThrownBy(() -> new FilteredDelete(failing).all(NAME, WHERE, memory, deadline))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        failed ->
+                                assertThat(failed.error())
+                                        .isInstanceOf(LynseError.OutcomeUnknown.class));
+    }
+}
