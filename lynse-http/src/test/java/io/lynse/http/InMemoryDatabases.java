@@ -74,6 +74,7 @@ public final class InMemoryDatabases
 
     // Keyed by collection id and idempotency key.
     private final Map<List<Object>, CachedWrite> cachedWrites = new HashMap<>();
+    private final Map<CollectionId, IndexParameters> indexParameters = new HashMap<>();
     private final boolean cluster;
     private long collectionIds;
     private @Nullable String unconfirmedReason;
@@ -181,6 +182,11 @@ public final class InMemoryDatabases
                             + spec.elementType().text());
         }
         return there.info();
+    }
+
+    @Override
+    public synchronized IndexParameters indexParameters(CollectionName name) {
+        return indexParameters.getOrDefault(find(name).info().id(), IndexParameters.NONE);
     }
 
     @Override
@@ -327,6 +333,7 @@ public final class InMemoryDatabases
             throw new LynseException(new LynseError.EmptyCollection(name.collection()));
         }
         collection.index(mode);
+        indexParameters.put(collection.info().id(), parameters);
     }
 
     @Override

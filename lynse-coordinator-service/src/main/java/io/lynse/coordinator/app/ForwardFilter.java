@@ -157,7 +157,8 @@ final class ForwardFilter implements Filter {
      */
     private boolean tryForward(HttpServletRequest in, HttpServletResponse out, byte[] body)
             throws IOException {
-        Deadline deadline = Deadline.after(requestTimeout);
+        Deadline deadline =
+                Deadline.after(ForwardPolicy.timeout(in.getRequestURI(), requestTimeout));
         Deadline wait = deadline.atMost(LEADER_WAIT);
         boolean proxied = in.getHeader(ForwardPolicy.PROXIED) != null;
         while (true) {

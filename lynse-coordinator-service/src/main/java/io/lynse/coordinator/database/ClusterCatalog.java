@@ -4,6 +4,7 @@ import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.search.ReadService;
+import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionInfo;
@@ -12,6 +13,8 @@ import io.lynse.model.CollectionSpec;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.ReadContext;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +78,15 @@ final class ClusterCatalog implements CatalogOperations {
     public CollectionInfo openCollection(
             CollectionName name, CollectionSpec spec, boolean dropIfExists, Deadline deadline) {
         return collections.open(name, spec, dropIfExists, deadline).info();
+    }
+
+    @Override
+    public IndexParameters indexParameters(CollectionName name) {
+        CollectionImage collection = catalog.require(name);
+        IndexMode mode = collection.indexMode();
+        return mode == null
+                ? IndexParameters.NONE
+                : OutgoingEntry.indexParameters(collection, mode);
     }
 
     @Override

@@ -49,6 +49,21 @@ public final class ForwardPolicy {
                     "/build_vector_field_index",
                     "/remove_vector_field_index");
 
+    /**
+     * The routes that read or write files. Only the leader can create the collections of a restore,
+     * so the leader also writes the files.
+     */
+    private static final Set<String> SNAPSHOT_PATHS =
+            Set.of(
+                    "/snapshot_collection",
+                    "/restore_collection",
+                    "/export_collection",
+                    "/import_collection",
+                    "/snapshot_database",
+                    "/restore_database");
+
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofHours(24);
+
     private static final String OPERATOR_PREFIX = "/cluster/";
 
     private ForwardPolicy() {}
@@ -70,7 +85,17 @@ public final class ForwardPolicy {
      * @param path the raw request path
      */
     public static boolean isControl(String path) {
-        return CONTROL_PATHS.contains(path) || path.startsWith(OPERATOR_PREFIX);
+        return CONTROL_PATHS.contains(path)
+                || SNAPSHOT_PATHS.contains(path)
+                || path.startsWith(OPERATOR_PREFIX);
+    }
+
+    /**
+     * Returns how long to wait for the leader's response. The duration of a snapshot or a restore
+     * depends on the size of the data, so the request timeout applies only to each of its steps.
+     */
+    public static Duration timeout(String path, Duration requestTimeout) {
+        return SNAPSHOT_PATHS.contains(path) ? SNAPSHOT_TIMEOUT : requestTimeout;
     }
 
     /**

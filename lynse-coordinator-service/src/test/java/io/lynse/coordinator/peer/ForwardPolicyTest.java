@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -118,6 +119,15 @@ class ForwardPolicyTest {
             })
     void dataRoutesAreServedByAnyCoordinator(String path) {
         assertThat(ForwardPolicy.isControl(path)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/snapshot_collection", "/import_collection", "/restore_database"})
+    void snapshotRoutesGoToTheLeaderAndMayOutlastTheRequestTimeout(String path) {
+        Duration timeout = Duration.ofMinutes(5);
+        assertThat(ForwardPolicy.isControl(path)).isTrue();
+        assertThat(ForwardPolicy.timeout(path, timeout)).isGreaterThan(timeout);
+        assertThat(ForwardPolicy.timeout("/create_database", timeout)).isEqualTo(timeout);
     }
 
     private static Leader leader(String uri, boolean self) {

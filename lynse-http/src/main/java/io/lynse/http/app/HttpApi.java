@@ -16,6 +16,8 @@ import io.lynse.http.row.RowRoutes;
 import io.lynse.http.search.SearchRoutes;
 import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.http.shipper.ShipperRoutes;
+import io.lynse.http.snapshot.SnapshotRoutes;
+import io.lynse.http.snapshot.SnapshotSettings;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.http.tomcat.TomcatCustomizer;
@@ -38,6 +40,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -68,6 +71,7 @@ import java.util.function.Supplier;
     IngestRoutes.class,
     ShipperRoutes.class,
     LogRoutes.class,
+    SnapshotRoutes.class,
     ServiceController.class
 })
 public class HttpApi {
@@ -164,6 +168,18 @@ public class HttpApi {
                 settings.requestTimeout(),
                 settings.slowQuery(),
                 settings.auditLog());
+    }
+
+    @Bean
+    SnapshotSettings snapshotSettings(
+            @Value("${lynse.snapshot-root:${lynse.data-dir:.}/snapshots}") String root,
+            HttpApiSettings settings,
+            RequestBudgets budgets) {
+        return new SnapshotSettings(
+                Path.of(root),
+                settings.maxCollectionVectors(),
+                settings.maxCollectionVectorBytes(),
+                budgets::request);
     }
 
     @Bean

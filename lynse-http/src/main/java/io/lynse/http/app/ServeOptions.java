@@ -80,6 +80,14 @@ public final class ServeOptions {
     private Path dataDir = Path.of(".");
 
     @Option(
+            names = "--snapshot-root",
+            paramLabel = "DIR",
+            description =
+                    "directory of snapshots and exports; default: snapshots in the data directory")
+    @Env("LYNSE_SNAPSHOT_ROOT")
+    private @Nullable Path snapshotRoot;
+
+    @Option(
             names = "--api-key",
             paramLabel = "KEY",
             description = "key that clients must send; none by default")
@@ -375,6 +383,10 @@ public final class ServeOptions {
         properties.putAll(
                 logFormat().springProperties(logLevel.toLowerCase(java.util.Locale.ROOT)));
         properties.put("lynse.data-dir", dataDir.toString());
+        // An empty path would make the whole working directory accessible.
+        if (snapshotRoot != null && !snapshotRoot.toString().isEmpty()) {
+            putFile(properties, "lynse.snapshot-root", snapshotRoot);
+        }
         if (apiKey != null && !apiKey.isEmpty()) properties.put("lynse.http.api-key", apiKey);
         if (!acceptedApiKeys.isEmpty()) {
             properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);

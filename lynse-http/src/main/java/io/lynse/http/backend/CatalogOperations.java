@@ -5,6 +5,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
+import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,13 @@ public interface CatalogOperations {
      * @throws LynseException NotFound if the database or the collection does not exist
      */
     CollectionInfo describeCollection(CollectionName name);
+
+    /**
+     * Returns the parameters with which the collection's index was requested.
+     *
+     * @throws LynseException NotFound if the database or the collection does not exist
+     */
+    IndexParameters indexParameters(CollectionName name);
 
     /**
      * Drops a collection. Has no effect if it does not exist.

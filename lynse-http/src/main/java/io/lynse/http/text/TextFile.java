@@ -24,7 +24,9 @@ import java.util.List;
  */
 public final class TextFile {
 
-    private static final int BYTES_MAX = 16 << 20;
+    /** The maximum size of a file. */
+    public static final int BYTES_MAX = 16 << 20;
+
     private static final String BOM = "\uFEFF";
 
     /** UTF-32LE comes before UTF-16LE, because its BOM starts with the same two bytes. */
@@ -94,7 +96,8 @@ public final class TextFile {
         }
     }
 
-    private static Charset charset(byte[] bytes) {
+    /** Detects the encoding of a file from its first bytes, of which it needs up to four. */
+    public static Charset charset(byte[] bytes) {
         for (Charset charset : CHARSETS) {
             byte[] bom = BOM.getBytes(charset);
             if (Arrays.equals(bytes, 0, Math.min(bom.length, bytes.length), bom, 0, bom.length)) {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 enum ConfigKey {
     LISTEN("listen", Use.NODE, HostPort::parseListen),
     DATA_DIR("data_dir", Use.NODE),
+    SNAPSHOT_ROOT("snapshot_root", Use.FLAG),
     LOG_LEVEL("log_level", Use.FLAG, ValueSyntax.oneOf("error", "warn", "info", "debug", "trace")),
     LOG_FORMAT("log_format", Use.FLAG, ValueSyntax.oneOf("auto", "json", "text")),
     API_KEY("api_key", Use.FLAG),

@@ -64,7 +64,8 @@ public record NodeConfig(
      * Reads the configuration.
      *
      * @param file the YAML file, or null if there is none
-     * @param home the directory that {@code ~} stands for in {@code data_dir}
+     * @param home the directory that {@code ~} stands for in {@code data_dir} and {@code
+     *     snapshot_root}
      * @throws SettingsException if the file cannot be read or a value is invalid
      */
     public static NodeConfig read(@Nullable Path file, Map<String, String> environment, Path home) {
@@ -89,11 +90,8 @@ public record NodeConfig(
         flags.put("host", listen.host());
         flags.put("port", String.valueOf(listen.port()));
         String dataDir = values.getOrDefault(ConfigKey.DATA_DIR, DATA_DIR);
-        flags.put(
-                "data_dir",
-                dataDir.equals("~") || dataDir.startsWith("~/")
-                        ? home + dataDir.substring(1)
-                        : dataDir);
+        flags.put("data_dir", expandHome(dataDir, home));
+        flags.computeIfPresent("snapshot_root", (_, root) -> expandHome(root, home));
 
         boolean clustered =
                 file.has("cluster")
@@ -101,6 +99,10 @@ public record NodeConfig(
                                 .anyMatch(key -> key.path.startsWith("cluster."));
         return new NodeConfig(
                 flags, clustered ? cluster(name, values, file.warnings()) : null, file.warnings());
+    }
+
+    private static String expandHome(String path, Path home) {
+        return path.equals("~") || path.startsWith("~/") ? home + path.substring(1) : path;
     }
 
     private static Map<ConfigKey, String> validatedValues(

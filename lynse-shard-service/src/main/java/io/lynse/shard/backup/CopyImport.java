@@ -17,6 +17,7 @@ import io.lynse.objectstore.store.ObjectStore;
 import io.lynse.shard.stream.StreamServices;
 import io.lynse.shard.upload.SingleUpload;
 import io.lynse.shard.upload.UploadTarget;
+import io.lynse.storage.directory.DataDirectory;
 import io.lynse.storage.directory.StorageOpenException;
 import io.lynse.storage.snapshot.SnapshotLease;
 import io.lynse.wire.v1.MetadataCollection;
@@ -47,7 +48,12 @@ public final class CopyImport {
 
     /** The parts of a data directory that are not the member's rows and events. */
     private static final Set<String> SKIPPED =
-            Set.of("metadata", "segment-cache", "warm-up", "lost+found");
+            Set.of(
+                    DataDirectory.SNAPSHOT_ROOT,
+                    "metadata",
+                    "segment-cache",
+                    "warm-up",
+                    "lost+found");
 
     private final ObjectStore store;
     private final Path scratch;

@@ -10,6 +10,7 @@ import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
+import io.lynse.model.index.IndexParameters;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.storage.entry.ApplyResult.CollectionChanged;
 import io.lynse.wire.Wire;
@@ -140,6 +141,11 @@ final class EngineCatalog implements CatalogOperations {
                                 + existing.elementType().text()
                                 + " does not match requested dtype "
                                 + spec.elementType().text()));
+    }
+
+    @Override
+    public IndexParameters indexParameters(CollectionName name) {
+        return engine.catalog().indexParameters(describeCollection(name).id());
     }
 
     @Override

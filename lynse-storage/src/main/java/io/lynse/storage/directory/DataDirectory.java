@@ -42,6 +42,11 @@ import java.util.zip.CRC32C;
  * rejected, because mixing the files of two programs would corrupt both.
  */
 public final class DataDirectory implements AutoCloseable {
+    /**
+     * The default directory of the HTTP API's snapshots and exports. Users may fill it before the
+     * first start.
+     */
+    public static final String SNAPSHOT_ROOT = "snapshots";
 
     private static final String LOCK = "lynse.lock";
     private static final String NODE_ID = "node.id";
@@ -270,6 +275,7 @@ public final class DataDirectory implements AutoCloseable {
                                     name ->
                                             !name.startsWith(".")
                                                     && !name.equals("lost+found")
+                                                    && !name.equals(SNAPSHOT_ROOT)
                                                     && !name.startsWith(LOCK)
                                                     && !name.startsWith(NODE_ID))
                             .sorted()

@@ -1,0 +1,79 @@
+package io.lynse.http.snapshot;
+
+import io.lynse.http.codec.JsonObject;
+import io.lynse.http.route.Envelope;
+import io.lynse.http.route.RouteContext;
+import io.lynse.model.CollectionName;
+
+import org.springframework.stereotype.Controller;
+import org.springframework.web.bind.annotation.PostMapping;
+
+/**
+ * The routes that snapshot, restore, export and import. Each responds when its work is complete.
+ */
+@Controller
+final class SnapshotController {
+    private final RouteContext context;
+    private final SnapshotRoot root;
+    private final SnapshotService service;
+
+    SnapshotController(RouteContext context, SnapshotRoot root, SnapshotService service) {
+        this.context = context;
+        this.root = root;
+        this.service = service;
+    }
+
+    @PostMapping("/snapshot_collection")
+    Envelope snapshotCollection(JsonObject body) {
+        CollectionName name = body.collection();
+        SnapshotLocation target = root.locate("snapshot", body.text("snapshot_path"));
+        service.snapshotCollection(name, target);
+        context.audit("snapshot_collection", name.database(), name.collection());
+        return Envelope.of(name).with(target.field(), target.given());
+    }
+
+    @PostMapping("/restore_collection")
+    Envelope restoreCollection(JsonObject body) {
+        CollectionName name = body.collection();
+        SnapshotLocation source = root.locate("snapshot", body.text("snapshot_path"));
+        service.restoreCollection(name, source, body.flag("overwrite", false));
+        context.audit("restore_collection", name.database(), name.collection());
+        return Envelope.of(name).with(source.field(), source.given());
+    }
+
+    @PostMapping("/export_collection")
+    Envelope exportCollection(JsonObject body) {
+        CollectionName name = body.collection();
+        SnapshotLocation target = root.locate("export", body.text("export_path"));
+        service.exportCollection(name, target);
+        context.audit("export_collection", name.database(), name.collection());
+        return Envelope.of(name).with(target.field(), target.given());
+    }
+
+    @PostMapping("/import_collection")
+    Envelope importCollection(JsonObject body) {
+        CollectionName name = body.collection();
+        SnapshotLocation source = root.locate("export", body.text("export_path"));
+        service.importCollection(name, source, body.flag("overwrite", false));
+        context.audit("import_collection", name.database(), name.collection());
+        return Envelope.of(name).with(source.field(), source.given());
+    }
+
+    @PostMapping("/snapshot_database")
+    Envelope snapshotDatabase(JsonObject body) {
+        String name = body.database();
+        SnapshotLocation target = root.locate("snapshot", body.text("snapshot_path"));
+        service.snapshotDatabase(name, target);
+        context.audit("snapshot_database", name, null);
+        return Envelope.ofDatabase(name).with(target.field(), target.given());
+    }
+
+    @PostMapping("/restore_database")
+    Envelope restoreDatabase(JsonObject body) {
+        String name = body.database();
+        SnapshotLocation source = root.locate("snapshot", body.text("snapshot_path"));
+        service.restoreDatabase(name, source, body.flag("overwrite", false));
+        context.audit("restore_database", name, null);
+        return Envelope.ofDatabase(name).with(source.field(), source.given());
+    }
+}
