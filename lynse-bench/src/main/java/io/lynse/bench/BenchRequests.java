@@ -106,7 +106,7 @@ final class BenchRequests {
         return Math.min(BATCH, data.rows().count() - from);
     }
 
-    private static byte[] writeId() {
+    static byte[] writeId() {
         UUID id = UUID.randomUUID();
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(id.getMostSignificantBits())
