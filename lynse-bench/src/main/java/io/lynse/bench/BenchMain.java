@@ -13,7 +13,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lynse bench",
         description = "Runs benchmarks on this machine.",
-        subcommands = {EngineBench.class, LogsBenchCommand.class, TextBench.class, HelpCommand.class})
+        subcommands = {
+            EngineBench.class,
+            LogsBenchCommand.class,
+            TextBench.class,
+            HelpCommand.class
+        })
 public final class BenchMain implements Runnable {
 
     @Spec private @Nullable CommandSpec spec;

@@ -41,7 +41,9 @@ import java.util.stream.Stream;
 /** Benchmarks BM25 search on an in-process engine in a temporary directory. */
 @Command(
         name = "text",
-        description = "Measures BM25 search of one node without HTTP and gRPC, and prints one JSON object.",
+        description =
+                "Measures BM25 search of one node without HTTP and gRPC, and prints one JSON"
+                        + " object.",
         sortOptions = false)
 final class TextBench implements Callable<Integer> {
     private static final int GENERATED_DOCUMENTS = 60_000;
@@ -50,19 +52,36 @@ final class TextBench implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    @Option(names = "--corpus", paramLabel = "FILE", description = "UTF-8 file with one document per line; default: generated")
+    @Option(
+            names = "--corpus",
+            paramLabel = "FILE",
+            description = "UTF-8 file with one document per line; default: generated")
     private @Nullable Path corpus;
 
-    @Option(names = "--queries", paramLabel = "FILE", description = "UTF-8 file with one query per line; default: generated")
+    @Option(
+            names = "--queries",
+            paramLabel = "FILE",
+            description = "UTF-8 file with one query per line; default: generated")
     private @Nullable Path queries;
 
-    @Option(names = "-k", paramLabel = "N", defaultValue = "10", description = "hits per query, default ${DEFAULT-VALUE}")
+    @Option(
+            names = "-k",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "hits per query, default ${DEFAULT-VALUE}")
     private int k;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "measured rounds, after as many warm-up rounds; default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "measured rounds, after as many warm-up rounds; default ${DEFAULT-VALUE}")
     private int rounds;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "show this help")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "show this help")
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
@@ -75,8 +94,10 @@ final class TextBench implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--rounds and -k must be at least 1");
         }
         var random = new Random(1);
-        List<String> documents = corpus == null ? generate(random, GENERATED_DOCUMENTS, 20) : read(corpus);
-        List<String> texts = queries == null ? generate(random, GENERATED_QUERIES, 8) : read(queries);
+        List<String> documents =
+                corpus == null ? generate(random, GENERATED_DOCUMENTS, 20) : read(corpus);
+        List<String> texts =
+                queries == null ? generate(random, GENERATED_QUERIES, 8) : read(queries);
         Path directory = Files.createTempDirectory("lynse-bench-");
         try (BenchNode node = BenchNode.empty(directory, 1, ElementType.FLOAT32)) {
             load(node, documents);
@@ -133,8 +154,16 @@ final class TextBench implements Callable<Integer> {
             for (String text : documents.subList(from, from + count)) {
                 fields.add(Fields.of(Map.of("text", text)));
             }
-            var batch = new RowBatch(WriteKind.ADD, Vectors.of(new float[count][1]), Ids.range(from, count), FieldBlock.of(fields));
-            node.apply(EntryType.WRITE_ROWS, Wire.writeRows(BenchNode.COLLECTION, batch, clock.next(), BenchRequests.writeId()));
+            var batch =
+                    new RowBatch(
+                            WriteKind.ADD,
+                            Vectors.of(new float[count][1]),
+                            Ids.range(from, count),
+                            FieldBlock.of(fields));
+            node.apply(
+                    EntryType.WRITE_ROWS,
+                    Wire.writeRows(
+                            BenchNode.COLLECTION, batch, clock.next(), BenchRequests.writeId()));
         }
         node.engine().checkpoint();
     }
@@ -145,7 +174,8 @@ final class TextBench implements Callable<Integer> {
             if (lines.isEmpty()) throw new BenchFailedException(file + " is empty");
             return lines;
         } catch (IOException failure) {
-            throw new BenchFailedException("cannot read " + file + " as UTF-8 text: " + failure, failure);
+            throw new BenchFailedException(
+                    "cannot read " + file + " as UTF-8 text: " + failure, failure);
         }
     }
 

@@ -27,11 +27,15 @@ class TextBenchIT {
         PrintStream original = System.out;
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
-            assertThat(BenchMain.run("text", "--corpus=" + corpus, "--queries=" + queries)).isZero();
+            assertThat(BenchMain.run("text", "--corpus=" + corpus, "--queries=" + queries))
+                    .isZero();
         } finally {
             System.setOut(original);
         }
-        JsonNode results = new JsonMapper().readTree(output.toString(StandardCharsets.UTF_8).lines().toList().getLast());
+        JsonNode results =
+                new JsonMapper()
+                        .readTree(
+                                output.toString(StandardCharsets.UTF_8).lines().toList().getLast());
         assertThat(results.path("documents").asInt()).isEqualTo(2);
         // The only hit has the average length, so its score is the idf.
         assertThat(results.path("score_sum").asDouble()).isCloseTo(Math.log(2), within(1e-6));

@@ -72,6 +72,10 @@ final class TextSearch {
         memory.countHeap(TERM_BYTES * terms.terms().size());
     }
 
+    boolean hasTerms() {
+        return !terms.terms().isEmpty();
+    }
+
     TextStatistics statistics() throws IOException {
         List<QueryTerm> all = terms.terms();
         var totals = new TextIndex.Totals(all.size());
@@ -135,7 +139,6 @@ final class TextSearch {
     }
 
     private void forEachIndex(IndexVisitor visitor) throws IOException {
-        if (terms.terms().isEmpty()) return;
         for (int part = 0; part < parts.size(); part++) {
             int covered = 0;
             for (TextIndex index : cachedIndexes(parts.get(part))) {

@@ -49,7 +49,7 @@ public final class TextSearcher {
             Deadline deadline)
             throws IOException {
         var search = new TextSearch(cache, scope, query, memory, deadline);
-        if (query.k() <= 0) return Hits.NONE;
+        if (query.k() <= 0 || !search.hasTerms()) return Hits.NONE;
         TextStatistics statistics = global == null ? search.statistics() : global;
         return statistics.documentFrequencies().isEmpty() ? Hits.NONE : search.rank(statistics);
     }

@@ -71,7 +71,12 @@ class InvertedSearchPropertyTest {
     private static final Deadline LATER = Deadline.after(Duration.ofDays(1));
     private static final RequestMemory MEMORY = RequestMemory.unbounded();
     private static final List<List<String>> FIELD_SETS =
-            List.of(List.of(), List.of(), List.of("title"), List.of("tags", "more", "tags"), List.of("more.note", "note", "n"));
+            List.of(
+                    List.of(),
+                    List.of(),
+                    List.of("title"),
+                    List.of("tags", "more", "tags"),
+                    List.of("more.note", "note", "n"));
 
     private record Snapshot(List<ReadView> views, NaiveCorpus model) {}
 
@@ -143,7 +148,16 @@ class InvertedSearchPropertyTest {
         Snapshot allLive = snapshot();
         mark(random.longs(500, 0, 4_500).distinct().toArray(), true);
         for (Snapshot snapshot : List.of(inMemtable, allLive, snapshot())) {
-            for (int i = 0; i < Integer.getInteger("lynse.engine.seeds", 2); i++) compare(snapshot);
+            compare(snapshot);
+            FilteredRows all = FilteredRows.all(snapshot.views().getFirst());
+            for (int i = 0; i < 25; i++) {
+                String words = words(12);
+                int k = 1 + random.nextInt(20);
+                // Nothing is pruned if k exceeds the number of rows.
+                assertThat(search(all, words, k))
+                        .as(words)
+                        .isEqualTo(search(all, words, 10_000).stream().limit(k).toList());
+            }
         }
     }
 
@@ -169,26 +183,56 @@ class InvertedSearchPropertyTest {
         FilteredRows all = FilteredRows.all(snapshot().views().getFirst());
         var text = new TextSearcher(cache);
         var sparse = new SparseSearcher(cache);
-        String manyTerms = IntStream.rangeClosed(0, QueryTerms.TERMS_MAX).mapToObj(i -> "t" + i).collect(Collectors.joining(" "));
+        String manyTerms =
+                IntStream.rangeClosed(0, QueryTerms.TERMS_MAX)
+                        .mapToObj(i -> "t" + i)
+                        .collect(Collectors.joining(" "));
         for (TextQuery query :
                 List.of(
                         new TextQuery(manyTerms, List.of(), 1, false, null),
-                        new TextQuery("a".repeat(QueryTerms.CHARS_MAX + 1), List.of(), 1, false, null),
-                        new TextQuery("a", Collections.nCopies(TextIndexKey.FIELDS_MAX + 1, "f"), 1, false, null))) {
-            assertFails(() -> text.search(all, query, null, MEMORY, LATER), LynseError.InvalidArgument.class);
+                        new TextQuery(
+                                "a".repeat(QueryTerms.CHARS_MAX + 1), List.of(), 1, false, null),
+                        new TextQuery(
+                                "a",
+                                Collections.nCopies(TextIndexKey.FIELDS_MAX + 1, "f"),
+                                1,
+                                false,
+                                null))) {
+            assertFails(
+                    () -> text.search(all, query, null, MEMORY, LATER),
+                    LynseError.InvalidArgument.class);
         }
         Deadline expired = Deadline.after(Duration.ZERO);
         assertFails(
-                () -> text.search(all, new TextQuery("w0", List.of(), 1, false, null), null, MEMORY, expired),
+                () ->
+                        text.search(
+                                all,
+                                new TextQuery("w0", List.of(), 1, false, null),
+                                null,
+                                MEMORY,
+                                expired),
                 LynseError.DeadlineExceeded.class);
         assertFails(
-                () -> sparse.search(all, SparseVector.of(new long[] {0}, new float[] {1}), new Query.Options(1, false, 0), MEMORY, expired),
+                () ->
+                        sparse.search(
+                                all,
+                                SparseVector.of(new long[] {0}, new float[] {1}),
+                                new Query.Options(1, false, 0),
+                                MEMORY,
+                                expired),
                 LynseError.DeadlineExceeded.class);
     }
 
     private static void assertFails(ThrowingCallable call, Class<? extends LynseError> error) {
         assertThatThrownBy(call)
-                .isInstanceOfSatisfying(LynseException.class, thrown -> assertThat(thrown.error()).isInstanceOf(error));
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown -> assertThat(thrown.error()).isInstanceOf(error));
+    }
+
+    private List<Scored> search(FilteredRows scope, String words, int k) throws IOException {
+        var query = new TextQuery(words, List.of(), k, false, null);
+        return scored(new TextSearcher(cache).search(scope, query, null, MEMORY, LATER), k);
     }
 
     private List<TextIndex> cover(MemtableTextIndex index) throws IOException {
@@ -201,7 +245,13 @@ class InvertedSearchPropertyTest {
         Condition where = random.nextInt(3) == 0 ? new Condition(NaiveCorpus.FILTER) : null;
         var scopes = new ArrayList<FilteredRows>();
         for (ReadView view : snapshot.views()) scopes.add(scope(view, where));
-        var query = new TextQuery(words(8), FIELD_SETS.get(random.nextInt(FIELD_SETS.size())), k, false, where);
+        var query =
+                new TextQuery(
+                        words(8),
+                        FIELD_SETS.get(random.nextInt(FIELD_SETS.size())),
+                        k,
+                        false,
+                        where);
         TextStatistics expectedStatistics = snapshot.model().statistics(query);
         List<Scored> expectedText = snapshot.model().searchText(query);
         SparseVector vector = sparseVector();
@@ -209,13 +259,31 @@ class InvertedSearchPropertyTest {
         for (SegmentIndexCache indexes : List.of(cache, noCache)) {
             var text = new TextSearcher(indexes);
             TextStatistics global = TextStatistics.EMPTY;
-            for (FilteredRows scope : scopes) global = global.plus(text.statistics(scope, query, MEMORY, LATER));
+            for (FilteredRows scope : scopes)
+                global = global.plus(text.statistics(scope, query, MEMORY, LATER));
             assertThat(global).as("%s", query).isEqualTo(expectedStatistics);
             var textHits = new ArrayList<Scored>();
             var sparseHits = new ArrayList<Scored>();
             for (FilteredRows scope : scopes) {
-                textHits.addAll(scored(text.search(scope, query, scopes.size() == 1 ? null : global, MEMORY, LATER), k));
-                sparseHits.addAll(scored(new SparseSearcher(indexes).search(scope, vector, new Query.Options(k, false, 0), MEMORY, LATER), k));
+                textHits.addAll(
+                        scored(
+                                text.search(
+                                        scope,
+                                        query,
+                                        scopes.size() == 1 ? null : global,
+                                        MEMORY,
+                                        LATER),
+                                k));
+                sparseHits.addAll(
+                        scored(
+                                new SparseSearcher(indexes)
+                                        .search(
+                                                scope,
+                                                vector,
+                                                new Query.Options(k, false, 0),
+                                                MEMORY,
+                                                LATER),
+                                k));
             }
             // Both sides round a float64 sum once, so the float32 scores are equal.
             assertThat(NaiveCorpus.best(textHits, k)).as("%s", query).isEqualTo(expectedText);
@@ -224,7 +292,10 @@ class InvertedSearchPropertyTest {
     }
 
     private static List<Scored> scored(Hits hits, int k) {
-        List<Scored> scored = IntStream.range(0, hits.size()).mapToObj(i -> new Scored(hits.ids().intAt(i), hits.scores()[i])).toList();
+        List<Scored> scored =
+                IntStream.range(0, hits.size())
+                        .mapToObj(i -> new Scored(hits.ids().intAt(i), hits.scores()[i]))
+                        .toList();
         assertThat(scored).isEqualTo(NaiveCorpus.best(scored, k));
         return scored;
     }
@@ -246,7 +317,9 @@ class InvertedSearchPropertyTest {
 
     private void open(int count) {
         for (int i = 1; i <= count; i++) {
-            groups.add(Collection.openScratch(directory.resolve("group" + i), new CollectionId(i), 1, flushes));
+            groups.add(
+                    Collection.openScratch(
+                            directory.resolve("group" + i), new CollectionId(i), 1, flushes));
         }
     }
 
@@ -275,11 +348,20 @@ class InvertedSearchPropertyTest {
                     var fields = new ArrayList<@Nullable Fields>();
                     for (long id : ids) {
                         Document old = model.rows.get(id);
-                        var row = new Document(fields(), old == null ? SparseVector.EMPTY : old.sparse(), false);
+                        var row =
+                                new Document(
+                                        fields(),
+                                        old == null ? SparseVector.EMPTY : old.sparse(),
+                                        false);
                         model.rows.put(id, row);
                         fields.add(Fields.of(row.fields()));
                     }
-                    var batch = new RowBatch(WriteKind.UPSERT, Vectors.of(new float[ids.length][1]), Ids.of(ids), FieldBlock.of(fields));
+                    var batch =
+                            new RowBatch(
+                                    WriteKind.UPSERT,
+                                    Vectors.of(new float[ids.length][1]),
+                                    Ids.of(ids),
+                                    FieldBlock.of(fields));
                     group.write(new Lsn(++lsn), batch, lsn);
                 });
     }
@@ -292,16 +374,23 @@ class InvertedSearchPropertyTest {
                     for (long id : ids) {
                         Document old = Objects.requireNonNull(model.rows.get(id));
                         vectors.add(sparseVector());
-                        model.rows.put(id, new Document(old.fields(), vectors.getLast(), old.deleted()));
+                        model.rows.put(
+                                id, new Document(old.fields(), vectors.getLast(), old.deleted()));
                     }
-                    group.attach(new Lsn(++lsn), new AttachmentBatch.Sparse(Ids.of(ids), vectors), ElementType.FLOAT32);
+                    group.attach(
+                            new Lsn(++lsn),
+                            new AttachmentBatch.Sparse(Ids.of(ids), vectors),
+                            ElementType.FLOAT32);
                 });
     }
 
     private void mark(long[] all, boolean deleted) {
-        route(LongStream.of(all), (group, ids) -> group.setTombstones(new Lsn(++lsn), Ids.of(ids), deleted));
+        route(
+                LongStream.of(all),
+                (group, ids) -> group.setTombstones(new Lsn(++lsn), Ids.of(ids), deleted));
         for (long id : all) {
-            model.rows.computeIfPresent(id, (_, old) -> new Document(old.fields(), old.sparse(), deleted));
+            model.rows.computeIfPresent(
+                    id, (_, old) -> new Document(old.fields(), old.sparse(), deleted));
         }
     }
 
@@ -330,8 +419,14 @@ class InvertedSearchPropertyTest {
         var indices = new long[random.nextInt(6)];
         var values = new float[indices.length];
         for (int i = 0; i < indices.length; i++) {
-            indices[i] = random.nextBoolean() ? random.nextInt(6) : SparseVector.INDEX_MAX - random.nextInt(6);
-            values[i] = random.nextInt(4) > 0 ? random.nextInt(-2, 3) : (float) Math.scalb(random.nextGaussian(), random.nextInt(-40, 40));
+            indices[i] =
+                    random.nextBoolean()
+                            ? random.nextInt(6)
+                            : SparseVector.INDEX_MAX - random.nextInt(6);
+            values[i] =
+                    random.nextInt(4) > 0
+                            ? random.nextInt(-2, 3)
+                            : (float) Math.scalb(random.nextGaussian(), random.nextInt(-40, 40));
         }
         return SparseVector.of(indices, values);
     }

@@ -55,7 +55,11 @@ final class NaiveCorpus {
                         double tf = Collections.frequency(tokens, term);
                         double df = all.documentFrequencies().getOrDefault(term, 0L);
                         double idf = Math.log((all.documents() - df + 0.5) / (df + 0.5) + 1);
-                        score += idf * tf * 2.2 / (tf + 1.2 * (0.25 + 0.75 * tokens.size() / average));
+                        score +=
+                                idf
+                                        * tf
+                                        * 2.2
+                                        / (tf + 1.2 * (0.25 + 0.75 * tokens.size() / average));
                     }
                     scores.add(new Scored(id, (float) score));
                 });
@@ -84,7 +88,8 @@ final class NaiveCorpus {
         return scores.stream().filter(hit -> hit.score() != 0).sorted(BEST_FIRST).limit(k).toList();
     }
 
-    private static TextStatistics statistics(Map<Long, List<String>> documents, List<String> terms) {
+    private static TextStatistics statistics(
+            Map<Long, List<String>> documents, List<String> terms) {
         var frequencies = new HashMap<String, Long>();
         long tokens = 0;
         for (List<String> document : documents.values()) {
@@ -115,7 +120,11 @@ final class NaiveCorpus {
 
     private static List<String> tokens(Object value) {
         return switch (value) {
-            case String text -> TOKEN.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group).toList();
+            case String text ->
+                    TOKEN.matcher(text.toLowerCase(Locale.ROOT))
+                            .results()
+                            .map(MatchResult::group)
+                            .toList();
             case List<?> values -> values.stream().flatMap(one -> tokens(one).stream()).toList();
             case Map<?, ?> values -> tokens(List.copyOf(values.values()));
             default -> List.of();
