@@ -2,6 +2,7 @@ package io.lynse.metadata;
 
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -34,6 +35,8 @@ import java.util.function.UnaryOperator;
  * @param lease the coordinator lease
  * @param coordinators the coordinators, in order of first announcement
  * @param topology the hosts of a cluster of equal nodes, or null in other layouts
+ * @param formatLevel the format level that all processes were confirmed to support; 0 until the
+ *     first use of a feature of {@link FormatLevel#ATTACHMENTS}
  */
 public record ClusterImage(
         String clusterId,
@@ -46,8 +49,8 @@ public record ClusterImage(
         long nextCollectionId,
         LeaseImage lease,
         Map<LeaseImage.Holder, CoordinatorImage> coordinators,
-        @Nullable Topology topology) {
-
+        @Nullable Topology topology,
+        int formatLevel) {
     /**
      * Recovery advances counters by this amount. It exceeds any distance between the lost history
      * and the surviving image.
@@ -65,6 +68,34 @@ public record ClusterImage(
         collections = Collections.unmodifiableNavigableMap(new TreeMap<>(collections));
         groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
         coordinators = Collections.unmodifiableMap(new LinkedHashMap<>(coordinators));
+    }
+
+    /** Creates an image without a confirmed format level. */
+    public ClusterImage(
+            String clusterId,
+            long metaEpoch,
+            int bucketCount,
+            Durability durability,
+            NavigableSet<String> databases,
+            NavigableMap<String, CollectionImage> collections,
+            Map<ShardGroupId, ShardGroupImage> groups,
+            long nextCollectionId,
+            LeaseImage lease,
+            Map<LeaseImage.Holder, CoordinatorImage> coordinators,
+            @Nullable Topology topology) {
+        this(
+                clusterId,
+                metaEpoch,
+                bucketCount,
+                durability,
+                databases,
+                collections,
+                groups,
+                nextCollectionId,
+                lease,
+                coordinators,
+                topology,
+                FormatLevel.VECTORS);
     }
 
     /** Creates an image without a topology. */
@@ -192,7 +223,8 @@ public record ClusterImage(
                 Map.of(),
                 topology == null
                         ? null
-                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP));
+                        : topology.withNextSerial(topology.nextSerial() + RECOVERY_GAP),
+                formatLevel);
     }
 
     public @Nullable CollectionImage collection(CollectionName name) {
@@ -253,7 +285,8 @@ public record ClusterImage(
                         Math.max(nextCollectionId, declared.id().value() + 1),
                         lease,
                         coordinators,
-                        topology);
+                        topology,
+                        formatLevel);
             }
             case MetadataRecord.CollectionDropped(CollectionId id) -> {
                 var remaining = new TreeMap<>(collections);
@@ -264,6 +297,22 @@ public record ClusterImage(
                     with(id, old -> old.withDimension(dimension));
             case MetadataRecord.IndexSet(CollectionId id, var mode, String parameters) ->
                     with(id, old -> old.withIndex(mode, parameters));
+            case MetadataRecord.VectorFieldSet(CollectionId id, var field) ->
+                    with(id, old -> old.withVectorField(field));
+            case MetadataRecord.FormatLevelRaised(int level) ->
+                    new ClusterImage(
+                            clusterId,
+                            metaEpoch + 1,
+                            bucketCount,
+                            durability,
+                            databases,
+                            collections,
+                            groups,
+                            nextCollectionId,
+                            lease,
+                            coordinators,
+                            topology,
+                            level);
             case MetadataRecord.DescriptionUpdated(CollectionId id, String text) ->
                     with(id, old -> old.withDescription(text));
             case MetadataRecord.IdsAllocated(CollectionId id, long first, long count) ->
@@ -291,7 +340,8 @@ public record ClusterImage(
                         nextCollectionId,
                         lease,
                         coordinators,
-                        topology);
+                        topology,
+                        formatLevel);
             }
             case MetadataRecord.HostChanged(HostImage host) ->
                     withTopology(groups, old -> old.withHost(host));
@@ -358,7 +408,8 @@ public record ClusterImage(
                 nextCollectionId,
                 lease,
                 coordinators,
-                topology);
+                topology,
+                formatLevel);
     }
 
     private ClusterImage withTopology(
@@ -374,7 +425,8 @@ public record ClusterImage(
                 nextCollectionId,
                 lease,
                 coordinators,
-                topology == null ? null : change.apply(topology));
+                topology == null ? null : change.apply(topology),
+                formatLevel);
     }
 
     private ClusterImage withDatabases(
@@ -390,7 +442,8 @@ public record ClusterImage(
                 nextCollectionId,
                 lease,
                 coordinators,
-                topology);
+                topology,
+                formatLevel);
     }
 
     private ClusterImage with(LeaseImage next, Map<LeaseImage.Holder, CoordinatorImage> present) {
@@ -405,7 +458,8 @@ public record ClusterImage(
                 nextCollectionId,
                 next,
                 present,
-                topology);
+                topology,
+                formatLevel);
     }
 
     private static NavigableSet<String> changed(

@@ -4,9 +4,15 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A collection as the metadata records it.
@@ -15,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param indexMode the requested index, or null if there is none
  * @param indexParameters the index parameters as a JSON object, with the client's names
  * @param nextId the first integer id that has not been allocated
+ * @param vectorFields the named vector fields, sorted by name
  */
 public record CollectionImage(
         CollectionId id,
@@ -25,17 +32,48 @@ public record CollectionImage(
         @Nullable IndexMode indexMode,
         String indexParameters,
         BucketTable table,
-        long nextId) {
+        long nextId,
+        List<VectorField> vectorFields) {
 
     public static final String NO_PARAMETERS = "{}";
 
     public CollectionImage {
+        vectorFields =
+                vectorFields.stream().sorted(Comparator.comparing(VectorField::name)).toList();
         if (dimension < 0) {
             throw new IllegalArgumentException("a dimension must not be negative: " + dimension);
         }
         if (nextId < 0) {
             throw new IllegalArgumentException("next_id must not be negative: " + nextId);
         }
+    }
+
+    /** Creates a collection without named vector fields. */
+    public CollectionImage(
+            CollectionId id,
+            CollectionName name,
+            int dimension,
+            ElementType elementType,
+            @Nullable String description,
+            @Nullable IndexMode indexMode,
+            String indexParameters,
+            BucketTable table,
+            long nextId) {
+        this(
+                id,
+                name,
+                dimension,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                table,
+                nextId,
+                List.of());
+    }
+
+    public Optional<VectorField> vectorField(String fieldName) {
+        return vectorFields.stream().filter(field -> field.name().equals(fieldName)).findFirst();
     }
 
     public CollectionInfo info() {
@@ -52,17 +90,36 @@ public record CollectionImage(
                 indexMode,
                 indexParameters,
                 table,
-                nextId);
+                nextId,
+                vectorFields);
     }
 
     CollectionImage withDescription(String text) {
         return new CollectionImage(
-                id, name, dimension, elementType, text, indexMode, indexParameters, table, nextId);
+                id,
+                name,
+                dimension,
+                elementType,
+                text,
+                indexMode,
+                indexParameters,
+                table,
+                nextId,
+                vectorFields);
     }
 
     CollectionImage withIndex(@Nullable IndexMode mode, String parameters) {
         return new CollectionImage(
-                id, name, dimension, elementType, description, mode, parameters, table, nextId);
+                id,
+                name,
+                dimension,
+                elementType,
+                description,
+                mode,
+                parameters,
+                table,
+                nextId,
+                vectorFields);
     }
 
     public CollectionImage withNextId(long next) {
@@ -75,6 +132,25 @@ public record CollectionImage(
                 indexMode,
                 indexParameters,
                 table,
-                next);
+                next,
+                vectorFields);
+    }
+
+    /** Adds a field, or replaces the one with the same name. */
+    CollectionImage withVectorField(VectorField field) {
+        var fields = new ArrayList<>(vectorFields);
+        fields.removeIf(old -> old.name().equals(field.name()));
+        fields.add(field);
+        return new CollectionImage(
+                id,
+                name,
+                dimension,
+                elementType,
+                description,
+                indexMode,
+                indexParameters,
+                table,
+                nextId,
+                fields);
     }
 }

@@ -3,11 +3,14 @@ package io.lynse.metadata;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,20 @@ public sealed interface Command {
             implements Command {}
 
     record UpdateDescription(CollectionId collection, String description) implements Command {}
+
+    /** Creates a named vector field. Has no effect if it exists with the same settings. */
+    record CreateVectorField(CollectionId collection, VectorField field) implements Command {}
+
+    /** Sets the index of a named vector field, and with it the field's metric. */
+    record SetVectorFieldIndex(
+            CollectionId collection, String field, IndexMode mode, IndexParameters parameters)
+            implements Command {}
+
+    /**
+     * Records that every member, metadata owner and coordinator supports a format level. Has no
+     * effect if the image has that level or a higher one.
+     */
+    record RaiseFormatLevel(int level) implements Command {}
 
     /** Permanently allocates {@code count} integer ids, none below {@code atLeast}. */
     record AllocateIds(CollectionId collection, long count, long atLeast) implements Command {}
@@ -192,7 +209,13 @@ public sealed interface Command {
      * A coordinator's periodic heartbeat. The first announcement adds the coordinator at the end of
      * the list.
      */
-    record AnnounceCoordinator(LeaseImage.Holder process, String uri) implements Command {}
+    record AnnounceCoordinator(LeaseImage.Holder process, String uri, int formatLevel)
+            implements Command {
+        /** Creates the announcement of a coordinator that reports no format level. */
+        public AnnounceCoordinator(LeaseImage.Holder process, String uri) {
+            this(process, uri, FormatLevel.VECTORS);
+        }
+    }
 
     /**
      * Removes a coordinator that has stopped or has been unresponsive for a long time.

@@ -82,6 +82,8 @@ public sealed interface Decision {
                     Command.DeclareCollection _,
                     Command.DropCollection _,
                     Command.SetIndex _,
+                    Command.CreateVectorField _,
+                    Command.SetVectorFieldIndex _,
                     Command.UpdateDescription _,
                     Command.AddGroup _,
                     Command.AddReplica _,
@@ -103,6 +105,7 @@ public sealed interface Decision {
                     Command.MarkStale _,
                     Command.FixDimension _,
                     Command.AllocateIds _,
+                    Command.RaiseFormatLevel _,
                     Command.AcquireLease _,
                     Command.RenewLease _,
                     Command.ReleaseLease _,
@@ -133,6 +136,20 @@ public sealed interface Decision {
                             image,
                             id,
                             _ -> accepted(new MetadataRecord.IndexSet(id, mode, parameters)));
+            case Command.CreateVectorField(CollectionId id, var field) ->
+                    onCollection(
+                            image,
+                            id,
+                            collection -> VectorFieldRules.create(image, collection, field));
+            case Command.SetVectorFieldIndex set ->
+                    onCollection(
+                            image,
+                            set.collection(),
+                            collection -> VectorFieldRules.setIndex(collection, set));
+            case Command.RaiseFormatLevel(int level) ->
+                    level <= image.formatLevel()
+                            ? noChange()
+                            : accepted(new MetadataRecord.FormatLevelRaised(level));
             case Command.UpdateDescription(CollectionId id, String description) ->
                     onCollection(
                             image,
@@ -460,7 +477,11 @@ public sealed interface Decision {
         long before = known == null ? 0 : known.announcements();
         return accepted(
                 new MetadataRecord.CoordinatorAnnounced(
-                        new CoordinatorImage(announce.process(), announce.uri(), before + 1)));
+                        new CoordinatorImage(
+                                announce.process(),
+                                announce.uri(),
+                                before + 1,
+                                announce.formatLevel())));
     }
 
     private static Decision retire(@Nullable CoordinatorImage known, long announcements) {

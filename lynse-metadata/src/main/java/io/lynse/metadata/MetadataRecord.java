@@ -1,6 +1,7 @@
 package io.lynse.metadata;
 
 import io.lynse.model.CollectionId;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
@@ -54,6 +55,11 @@ public sealed interface MetadataRecord {
     }
 
     record MinActiveMembersSet(int minActiveMembers) implements MetadataRecord {}
+
+    /** A named vector field was created, or its index changed. */
+    record VectorFieldSet(CollectionId collection, VectorField field) implements MetadataRecord {}
+
+    record FormatLevelRaised(int level) implements MetadataRecord {}
 
     /** A host was added or updated. */
     record HostChanged(HostImage host) implements MetadataRecord {}
@@ -114,6 +120,8 @@ public sealed interface MetadataRecord {
                     CollectionDropped _,
                     DimensionFixed _,
                     IndexSet _,
+                    VectorFieldSet _,
+                    FormatLevelRaised _,
                     DescriptionUpdated _,
                     IdsAllocated _,
                     GroupAdded _,

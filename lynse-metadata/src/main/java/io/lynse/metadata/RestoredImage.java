@@ -74,7 +74,8 @@ public final class RestoredImage {
                 raised.nextCollectionId(),
                 raised.lease(),
                 Map.of(),
-                topology);
+                topology,
+                source.formatLevel());
     }
 
     /** Skips ids that clients may have received for rows that the restore does not contain. */

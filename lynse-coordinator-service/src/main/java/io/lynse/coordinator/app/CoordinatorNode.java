@@ -18,6 +18,7 @@ import io.lynse.coordinator.failover.MonitorContext;
 import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.Switchover;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.DepartedNodePruner;
 import io.lynse.coordinator.health.NodeBreaker;
@@ -33,13 +34,12 @@ import io.lynse.coordinator.restore.RestoreService;
 import io.lynse.coordinator.restore.StoredFormation;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RetryTimeouts;
-import io.lynse.coordinator.search.ReadService;
-import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.upload.ClusterBackupSource;
 import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.app.HttpApi;
+import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RestoreSettings;
 import io.lynse.http.app.ServiceInfo;
 import io.lynse.http.backend.Backend;
@@ -177,6 +177,14 @@ public class CoordinatorNode {
     }
 
     @Bean
+    FormatGate formatGate(MetadataAuthority authority, ClusterHealth health, ShardClients shards) {
+        return new FormatGate(
+                authority,
+                health,
+                (owner, deadline) -> shards.at(owner.uri()).owner().formatLevel(deadline));
+    }
+
+    @Bean
     PromotionStats promotions() {
         return new PromotionStats();
     }
@@ -203,6 +211,7 @@ public class CoordinatorNode {
             HybridClock clock,
             PendingAlarms alarms,
             GroupCalls groups,
+            FormatGate gate,
             HealthSettings health,
             CoordinatorSettings settings,
             Tls tls) {
@@ -221,7 +230,7 @@ public class CoordinatorNode {
                         settings.coordinatorUri(),
                         health.interval().multipliedBy(health.failures())),
                 breakers,
-                new Reconciler(authority, lease, groups, alarms),
+                new Reconciler(authority, lease, groups, alarms, gate),
                 new GroupMonitorCore.Settings(
                         health.interval(), health.fastFailover(), health.requireWitness()));
     }
@@ -233,6 +242,8 @@ public class CoordinatorNode {
             GroupCalls groups,
             PendingAlarms alarms,
             ClusterHealth health,
+            FormatGate gate,
+            HttpApiSettings api,
             HybridClock clock) {
         var catalog = new CatalogLookup(authority);
         return ClusterBackend.create(
@@ -244,11 +255,13 @@ public class CoordinatorNode {
                         catalog,
                         groups,
                         alarms,
+                        gate,
                         health::outdatedMetadataReason,
                         CoordinatorNode::randomId),
                 new WriteService(authority, groups, clock, CoordinatorNode::randomId),
-                new SearchService(groups),
-                new ReadService(groups));
+                groups,
+                gate,
+                api.maxCollectionVectors());
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
@@ -24,9 +25,10 @@ class CoordinatorStreams {
             GroupCalls groups,
             ClusterHealth health,
             LeaseElector lease,
+            FormatGate gate,
             LogApiSettings logs) {
         return new ClusterLogBackend(
-                authority, groups, health, lease, logs.flushThreshold().toBytes());
+                authority, groups, health, lease, gate, logs.flushThreshold().toBytes());
     }
 
     @Bean(initMethod = "start")

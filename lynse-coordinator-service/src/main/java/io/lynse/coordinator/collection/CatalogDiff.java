@@ -6,6 +6,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
@@ -88,6 +89,13 @@ final class CatalogDiff {
                 repairs.add(new CatalogRepair.Create(collection));
             } else {
                 addUpdates(collection, info, actual.indexParameters().get(info.id()), repairs);
+            }
+            List<VectorField> defined =
+                    actual.vectorFields().getOrDefault(collection.id(), List.of());
+            for (VectorField field : collection.vectorFields()) {
+                if (!defined.contains(field)) {
+                    repairs.add(new CatalogRepair.DefineVectorField(collection.id(), field));
+                }
             }
         }
         return repairs;

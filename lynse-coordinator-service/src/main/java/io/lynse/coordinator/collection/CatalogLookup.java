@@ -8,6 +8,7 @@ import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.attachment.VectorField;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -128,6 +129,30 @@ public final class CatalogLookup {
             throw new LynseException(new LynseError.NotFound("database", name.database()));
         }
         return Optional.ofNullable(confirmed.collection(name));
+    }
+
+    /**
+     * Returns a named vector field. Another coordinator may just have created it, so the metadata
+     * owners are consulted before it is reported as missing.
+     *
+     * @throws LynseException InvalidArgument if the field does not exist
+     */
+    public VectorField requireVectorField(CollectionImage collection, String field) {
+        return collection
+                .vectorField(field)
+                .or(
+                        () ->
+                                confirmedImage()
+                                        .collection(collection.id())
+                                        .flatMap(latest -> latest.vectorField(field)))
+                .orElseThrow(
+                        () ->
+                                new LynseException(
+                                        LynseError.invalid(
+                                                "vector_field",
+                                                "Invalid argument: vector field '"
+                                                        + field
+                                                        + "' does not exist")));
     }
 
     public boolean hasDatabase(String name) {

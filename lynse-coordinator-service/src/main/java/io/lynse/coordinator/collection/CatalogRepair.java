@@ -2,6 +2,7 @@ package io.lynse.coordinator.collection;
 
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.CollectionId;
+import io.lynse.model.attachment.VectorField;
 
 /**
  * One change that makes a primary's catalog match the cluster metadata. Every repair is idempotent.
@@ -23,6 +24,9 @@ public sealed interface CatalogRepair {
     record Drop(CollectionId collection) implements CatalogRepair {}
 
     record SetIndex(CollectionImage collection) implements CatalogRepair {}
+
+    /** Creates a named vector field, or sets its index. */
+    record DefineVectorField(CollectionId collection, VectorField field) implements CatalogRepair {}
 
     record SetDescription(CollectionImage collection, String description)
             implements CatalogRepair {}

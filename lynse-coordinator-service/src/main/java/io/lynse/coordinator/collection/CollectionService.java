@@ -1,5 +1,6 @@
 package io.lynse.coordinator.collection;
 
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.lease.LeaderCommands;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.FailureReports;
@@ -15,8 +16,11 @@ import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -66,6 +71,7 @@ public final class CollectionService {
     private final CatalogLookup catalog;
     private final GroupCalls groups;
     private final SchemaCalls schema;
+    private final FormatGate gate;
     private final Function<ClusterImage, Optional<String>> outdatedReason;
     private final Supplier<byte[]> writeIds;
 
@@ -81,6 +87,7 @@ public final class CollectionService {
             CatalogLookup catalog,
             GroupCalls groups,
             FailureReports failureReports,
+            FormatGate gate,
             Function<ClusterImage, Optional<String>> outdatedReason,
             Supplier<byte[]> writeIds) {
         this.outdatedReason = outdatedReason;
@@ -88,6 +95,7 @@ public final class CollectionService {
         this.commands = commands;
         this.catalog = catalog;
         this.groups = groups;
+        this.gate = gate;
         this.schema = new SchemaCalls(groups, failureReports);
         this.writeIds = writeIds;
     }
@@ -270,6 +278,55 @@ public final class CollectionService {
             groups.allOrThrow(
                     changed.table().groups(), group -> awaitIndex(group, changed, deadline));
         }
+    }
+
+    /** Creates a named vector field. Has no effect if it exists with the same settings. */
+    public void createVectorField(
+            CollectionImage collection, VectorField field, Deadline deadline) {
+        defineVectorField(
+                collection,
+                field.name(),
+                new Command.CreateVectorField(collection.id(), field),
+                deadline);
+    }
+
+    public void setVectorFieldIndex(
+            CollectionImage collection,
+            String field,
+            IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
+        // Check first, so that a mistyped name does not raise the format level.
+        catalog.requireVectorField(collection, field);
+        defineVectorField(
+                collection,
+                field,
+                new Command.SetVectorFieldIndex(collection.id(), field, mode, parameters),
+                deadline);
+    }
+
+    private void defineVectorField(
+            CollectionImage collection, String field, Command command, Deadline deadline) {
+        List<ShardGroupId> targets = collection.table().groups();
+        gate.requireForCommands(
+                FormatLevel.ATTACHMENTS, Set.copyOf(targets), deadline.atMost(PROPOSAL_TIMEOUT));
+        LeaderCommands.Result result = propose(command, deadline);
+        VectorField committed =
+                result.image()
+                        .collection(collection.id())
+                        .flatMap(changed -> changed.vectorField(field))
+                        .orElseThrow(
+                                () ->
+                                        new LynseException(
+                                                new LynseError.NotFound(
+                                                        "collection", collection.id().toString())));
+        applyCommitted(
+                () ->
+                        applyToGroups(
+                                targets,
+                                SchemaCalls.define(collection.id(), committed),
+                                result.lease(),
+                                deadline));
     }
 
     private static void applyCommitted(Runnable onGroups) {

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.collection;
 
 import io.lynse.coordinator.collection.Reconciliation.Step;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.lease.Leadership;
 import io.lynse.coordinator.metadata.MetadataAdvice;
 import io.lynse.coordinator.metadata.MetadataAuthority;
@@ -11,6 +12,7 @@ import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.slf4j.Logger;
@@ -19,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -36,12 +39,15 @@ public final class Reconciler implements Consumer<ShardGroupId> {
     private final Leadership leadership;
     private final GroupCalls groups;
     private final SchemaCalls schema;
+    private final FormatGate gate;
 
     public Reconciler(
             MetadataAuthority authority,
             Leadership leadership,
             GroupCalls groups,
-            FailureReports failureReports) {
+            FailureReports failureReports,
+            FormatGate gate) {
+        this.gate = gate;
         this.authority = authority;
         this.leadership = leadership;
         this.groups = groups;
@@ -117,6 +123,9 @@ public final class Reconciler implements Consumer<ShardGroupId> {
                 throw new LynseException(leadership.noLeaderError());
             }
             try {
+                if (repair instanceof CatalogRepair.DefineVectorField) {
+                    gate.requireForEntries(FormatLevel.ATTACHMENTS, Set.of(group), deadline);
+                }
                 schema.repair(group, entry(repair), lease, deadline);
             } catch (LynseException failed) {
                 // The listing is outdated; the next round lists again.
@@ -148,6 +157,8 @@ public final class Reconciler implements Consumer<ShardGroupId> {
             case CatalogRepair.Create(var collection) -> OutgoingEntry.create(collection);
             case CatalogRepair.Drop(var id) -> OutgoingEntry.drop(id);
             case CatalogRepair.SetIndex(var collection) -> OutgoingEntry.setIndex(collection);
+            case CatalogRepair.DefineVectorField(var id, var field) ->
+                    SchemaCalls.define(id, field);
             case CatalogRepair.SetDescription(var collection, String description) ->
                     OutgoingEntry.setDescription(collection.id(), description);
         };

@@ -8,13 +8,17 @@ import io.lynse.coordinator.shardclient.OutgoingEntry;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.LeaseEpoch;
+import io.lynse.model.CollectionId;
 import io.lynse.model.Deadline;
+import io.lynse.model.RequestId;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Sends schema changes and compactions to shard groups as log entries. The calls are idempotent:
@@ -110,6 +114,13 @@ final class SchemaCalls {
                             && isAlreadyApplied(entry, rejection);
             return done ? new EntryOutcome.Done<>(0L) : outcome;
         };
+    }
+
+    /** Returns the entry that creates a field or sets its index. It is idempotent. */
+    static OutgoingEntry define(CollectionId collection, VectorField field) {
+        var writeId = new byte[RequestId.WRITE_ID_BYTES];
+        ThreadLocalRandom.current().nextBytes(writeId);
+        return OutgoingEntry.defineVectorField(collection, field, true, new RequestId(writeId, 0));
     }
 
     private static boolean isAlreadyApplied(OutgoingEntry entry, LynseError error) {

@@ -2,6 +2,7 @@ package io.lynse.coordinator.database;
 
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.search.ReadService;
+import io.lynse.coordinator.write.RowLimit;
 import io.lynse.coordinator.write.WriteService;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
@@ -33,8 +34,10 @@ final class ClusterWrites implements WriteOperations {
     private final CatalogLookup catalog;
     private final WriteService writes;
     private final ReadService reads;
+    private final RowLimit limit;
 
-    ClusterWrites(CatalogLookup catalog, WriteService writes, ReadService reads) {
+    ClusterWrites(CatalogLookup catalog, WriteService writes, ReadService reads, RowLimit limit) {
+        this.limit = limit;
         this.catalog = catalog;
         this.writes = writes;
         this.reads = reads;
@@ -52,14 +55,27 @@ final class ClusterWrites implements WriteOperations {
         return catalog.withCollection(
                 name,
                 batch.vectors().dimension(),
-                collection ->
-                        writes.write(
-                                collection,
-                                batch,
-                                key,
-                                memory,
-                                () -> lowestFreeId(collection, deadline),
-                                deadline));
+                collection -> {
+                    limit.admit(
+                            collection,
+                            batch.count(),
+                            () -> newRows(collection, batch, deadline),
+                            deadline);
+                    return writes.write(
+                            collection,
+                            batch,
+                            key,
+                            memory,
+                            () -> lowestFreeId(collection, deadline),
+                            deadline);
+                });
+    }
+
+    private long newRows(CollectionImage collection, RowBatch batch, Deadline deadline) {
+        Ids ids = batch.ids();
+        return ids == null
+                ? batch.count()
+                : ids.size() - reads.countExisting(collection, ids, deadline);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.lynse.metadata.Command;
 import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
+import io.lynse.model.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +130,14 @@ final class CoordinatorLiveness {
      * @param isLeader whether this coordinator is the leader, whose renewals serve as heartbeats
      */
     boolean tryAnnounce(long now, boolean isLeader) {
-        if (isRegistered() && isLeader) return false;
+        // An older metadata owner drops the format level, so the leader repeats its announcement
+        // until the level is recorded.
+        if (isLeader
+                && registration(self)
+                        .filter(me -> me.formatLevel() >= FormatLevel.ATTACHMENTS)
+                        .isPresent()) {
+            return false;
+        }
         if (announcedAtNanos != null && now - announcedAtNanos < leaseNanos / 3) return false;
         announcedAtNanos = now;
         return true;

@@ -9,6 +9,7 @@ import io.lynse.metadata.CoordinatorImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.metadata.LeaseImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,7 +210,7 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         }
         boolean isLeader = core.heldLease(now).isPresent();
         if (liveness.tryAnnounce(now, isLeader)) {
-            return Optional.of(new Command.AnnounceCoordinator(self, uri));
+            return Optional.of(new Command.AnnounceCoordinator(self, uri, FormatLevel.ATTACHMENTS));
         }
         if (isLeader) return core.nextCommand(now).or(() -> liveness.retireInactiveCommand(now));
         // Dead processes may fill all coordinator slots, and then there is no leader to remove

@@ -13,6 +13,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostedUri;
 import io.lynse.model.cluster.Lsn;
@@ -39,12 +40,18 @@ import java.util.TreeSet;
  * <p>In addition to LynseDB's keys, the document has {@code cluster_id} and {@code
  * next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code
  * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
- * {@code index_parameters}. A cluster of equal nodes also has {@code topology}.
+ * {@code index_parameters}. A cluster of equal nodes also has {@code topology}. Once the cluster
+ * has a confirmed format level, the document has version 2 and {@code format_level}, and a
+ * collection may have {@code vector_fields}.
  */
 public final class StateDocument {
 
     public static final String FORMAT = "lynsedb-cluster-state";
     private static final int VERSION = 1;
+
+    /** The version of a document with a format level, which an older release must not read. */
+    private static final int VERSION_WITH_LEVEL = 2;
+
     // A LynseDB storage setting; unused here, but clients read it.
     private static final int CHUNK_SIZE = 100_000;
 
@@ -94,7 +101,9 @@ public final class StateDocument {
     public static Map<String, @Nullable Object> of(ClusterImage image, boolean withTables) {
         var document = new TreeMap<String, @Nullable Object>();
         document.put("format", FORMAT);
-        document.put("version", VERSION);
+        boolean hasLevel = image.formatLevel() > FormatLevel.VECTORS;
+        document.put("version", hasLevel ? VERSION_WITH_LEVEL : VERSION);
+        if (hasLevel) document.put("format_level", image.formatLevel());
         document.put("cluster_id", image.clusterId());
         document.put("meta_epoch", image.metaEpoch());
         document.put("bucket_count", image.bucketCount());
@@ -132,6 +141,11 @@ public final class StateDocument {
         out.put("index_mode", mode == null ? null : mode.text());
         out.put("index_parameters", collection.indexParameters());
         out.put("next_id", collection.nextId());
+        if (!collection.vectorFields().isEmpty()) {
+            out.put(
+                    "vector_fields",
+                    collection.vectorFields().stream().map(VectorFieldDocument::of).toList());
+        }
         out.put("bucket_count", collection.table().bucketCount());
         // All integer ids are routed the same way, so there is no routing mode to record.
         out.put("integer_id_routing", null);
@@ -179,7 +193,9 @@ public final class StateDocument {
                     "format: expected \"" + FORMAT + "\", got " + format);
         }
         int version = document.get("version").required("expected " + VERSION).integer(0);
-        if (version != VERSION) {
+        if (version != VERSION
+                && !(version == VERSION_WITH_LEVEL
+                        && document.get("format_level").integer(0) == FormatLevel.ATTACHMENTS)) {
             throw new IllegalArgumentException(
                     "version: expected "
                             + VERSION
@@ -217,7 +233,8 @@ public final class StateDocument {
                 document.get("next_collection_id").required("expected a whole number").integer(0L),
                 LeaseImage.NONE, // the lease is never cached; it comes from the owners
                 Map.of(),
-                topology.isAbsent() ? null : TopologyDocument.topology(topology));
+                topology.isAbsent() ? null : TopologyDocument.topology(topology),
+                document.get("format_level").integer(0));
     }
 
     private static ShardGroupImage group(ConfigValue entry) {
@@ -292,10 +309,13 @@ public final class StateDocument {
                                                                         + "'")),
                 parametersText == null ? CollectionImage.NO_PARAMETERS : parametersText,
                 table(entry, groups),
-                entry.get("next_id").integer(0L));
+                entry.get("next_id").integer(0L),
+                entry.get("vector_fields").elements().stream()
+                        .map(VectorFieldDocument::field)
+                        .toList());
     }
 
-    private static ElementType elementType(ConfigValue dtypes) {
+    static ElementType elementType(ConfigValue dtypes) {
         String text = dtypes.text();
         for (ElementType type : ElementType.values()) {
             if (text == null || type.text().equals(text)) return type;

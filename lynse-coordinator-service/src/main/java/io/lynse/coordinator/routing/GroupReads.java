@@ -85,7 +85,10 @@ final class GroupReads {
         var backoff = new Backoff();
         Epoch startEpoch = image.group(id).epoch();
         Deadline readDeadline = deadline.atMost(timeouts.reads());
-        Deadline promotionDeadline = deadline.atMost(timeouts.promotion());
+        // A caller that accepts a partial result does not wait for a slow failover.
+        Duration promotionTimeout =
+                context.allowsPartial() ? timeouts.reads() : timeouts.promotion();
+        Deadline promotionDeadline = deadline.atMost(promotionTimeout);
         boolean hasFailed = false;
         while (true) {
             ShardGroupImage group = image.group(id);
@@ -106,6 +109,7 @@ final class GroupReads {
                             new ReadFence(id, epoch, required),
                             timeout,
                             attemptTimeout.longRunning(),
+                            context.allowsPartial(),
                             deadline,
                             attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
@@ -130,6 +134,7 @@ final class GroupReads {
                             new ReadFence(id, epoch, ReadConsistency.UNCONFIRMED),
                             timeout,
                             attemptTimeout.longRunning(),
+                            context.allowsPartial(),
                             deadline,
                             attempt)) {
                         case Outcome.Succeeded<T>(T result) -> {
@@ -152,7 +157,7 @@ final class GroupReads {
                 // The first attempt may have run for minutes, so the wait for a failover starts
                 // here.
                 readDeadline = deadline.atMost(timeouts.reads());
-                promotionDeadline = deadline.atMost(timeouts.promotion());
+                promotionDeadline = deadline.atMost(promotionTimeout);
             }
             hasFailed = true;
             attempts = attempts.afterFailure(target);
@@ -166,7 +171,12 @@ final class GroupReads {
                             : readDeadline;
             // A slow member is still alive, so use the full deadline.
             if (failure instanceof LynseError.DeadlineExceeded) retryDeadline = deadline;
-            boolean giveUp = retryDeadline.passed() || Thread.currentThread().isInterrupted();
+            boolean skippable =
+                    context.allowsPartial()
+                            && attempts.isRoundComplete(group)
+                            && group.activeMembers().stream().allMatch(this::isUnresponsive);
+            boolean giveUp =
+                    skippable || retryDeadline.passed() || Thread.currentThread().isInterrupted();
             if (giveUp || !attempts.isRetryable(group, failure)) {
                 throw new LynseException(toClientError(id, failure));
             }
@@ -194,16 +204,18 @@ final class GroupReads {
             ReadFence fence,
             Duration attemptTimeout,
             boolean longRunning,
+            boolean optional,
             Deadline deadline,
             Attempt<T> attempt) {
         boolean isUnresponsive = isUnresponsive(member);
         // Abandon the call early only if a responsive member becomes unresponsive and another
-        // member can be tried.
+        // member can be tried, or the caller can do without the group.
         boolean replaceable =
                 !isUnresponsive
-                        && fence.consistency() != ReadConsistency.STRONG
-                        && group.activeMembers().size() > 1;
-        boolean shortened = isUnresponsive && group.activeMembers().size() > 1;
+                        && (optional
+                                || (fence.consistency() != ReadConsistency.STRONG
+                                        && group.activeMembers().size() > 1));
+        boolean shortened = isUnresponsive && (optional || group.activeMembers().size() > 1);
         Deadline attemptDeadline =
                 deadline.atMost(
                         shortened && attemptTimeout.compareTo(UNRESPONSIVE_TIMEOUT) > 0

@@ -4,6 +4,7 @@ import io.lynse.metadata.BucketHash;
 import io.lynse.metadata.BucketTable;
 import io.lynse.metadata.CollectionImage;
 import io.lynse.model.Ids;
+import io.lynse.model.RowId;
 import io.lynse.model.cluster.ShardGroupId;
 
 import java.util.ArrayList;
@@ -39,5 +40,10 @@ public final class RowPartition {
             if (counts[group] > 0) parts.add(new Part(table.groups().get(group), rows[group]));
         }
         return parts;
+    }
+
+    /** Returns the group that stores a blob. A key is routed like a string id. */
+    public static ShardGroupId groupOfBlob(CollectionImage collection, String key) {
+        return of(collection, Ids.of(List.of(new RowId.TextId(key)))).getFirst().group();
     }
 }

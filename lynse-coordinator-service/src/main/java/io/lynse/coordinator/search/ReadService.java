@@ -35,8 +35,7 @@ public final class ReadService {
      * For reads whose cost grows with the collection or the result. Listing field names scans every
      * row.
      */
-    private static final AttemptTimeouts SCAN_TIMEOUTS =
-            AttemptTimeouts.fixed(Duration.ofSeconds(30));
+    static final AttemptTimeouts SCAN_TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(30));
 
     /**
      * For reads of a few rows or of counts. It is short, so that a lost response is retried well
@@ -86,8 +85,11 @@ public final class ReadService {
                         selection,
                         new ReadParams(
                                 collection, withVectors, withFields, memory, context, deadline));
-        if (rows.size() > 0 || !withVectors) return rows;
-        // An empty result still reports the vector dimension.
+        return rows.size() > 0 || !withVectors ? rows : withDimension(rows, collection);
+    }
+
+    /** Makes an empty result report the vector dimension. */
+    static Rows withDimension(Rows rows, CollectionImage collection) {
         return new Rows(
                 rows.ids(),
                 new Vectors(0, collection.dimension(), ElementType.FLOAT32, ByteBuffer.allocate(0)),
@@ -133,6 +135,34 @@ public final class ReadService {
                                         deadline))
                         .size()
                 > 0;
+    }
+
+    /** Returns how many of the distinct ids have a row, even one with a tombstone. */
+    public long countExisting(CollectionImage collection, Ids ids, Deadline deadline) {
+        Ids storable = Ids.of(ids.toList().stream().filter(RowId::isStorable).distinct().toList());
+        var params =
+                new ReadParams(
+                        collection,
+                        false,
+                        false,
+                        RequestMemory.unbounded(),
+                        ReadContext.defaults(),
+                        deadline);
+        List<Part> parts =
+                RowPartition.of(collection, storable).stream()
+                        .flatMap(part -> splitBySize(part, storable))
+                        .toList();
+        return groups
+                .allOrThrow(
+                        parts,
+                        part ->
+                                readGroup(
+                                        part.group(),
+                                        new RowSelection.ById(storable.pick(part.rows())),
+                                        params))
+                .stream()
+                .mapToLong(Rows::size)
+                .sum();
     }
 
     private Rows byId(Ids ids, ReadParams params) {

@@ -14,6 +14,7 @@ import io.lynse.model.Hits;
 import io.lynse.model.Query;
 import io.lynse.model.ReadContext;
 import io.lynse.model.Vectors;
+import io.lynse.model.cluster.ShardGroupId;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.List;
 
 /**
  * Searches all shard groups of a collection and merges their results. If any group is unavailable,
- * the search fails instead of returning partial results.
+ * the search fails unless the caller allows a partial result.
  */
 public final class SearchService {
 
@@ -150,11 +151,19 @@ public final class SearchService {
             GroupCalls.ReadAttempt<GroupHits> attempt) {
         // Hold the memory, because in-flight searches can outlive an abandoned request and still
         // use its buffers.
-        return groups.allOrThrow(
-                collection.table().groups(),
-                group ->
-                        memory.whileRetained(
-                                () -> groups.read(group, timeouts, context, deadline, attempt)));
+        List<ShardGroupId> targets = collection.table().groups();
+        var results =
+                groups.inParallel(
+                        targets,
+                        group ->
+                                memory.whileRetained(
+                                        () ->
+                                                groups.read(
+                                                        group, timeouts, context, deadline,
+                                                        attempt)));
+        return GroupResponses.of(targets, results, context.allowsPartial())
+                .recordedIn(context, collection)
+                .results();
     }
 
     private static Result merge(
@@ -188,7 +197,7 @@ public final class SearchService {
                                 + dimension));
     }
 
-    private static void rejectNonFinite(boolean nonFinite, String field) {
+    static void rejectNonFinite(boolean nonFinite, String field) {
         if (nonFinite) {
             throw new LynseException(
                     LynseError.invalid(field, field + " has a component that is not finite"));

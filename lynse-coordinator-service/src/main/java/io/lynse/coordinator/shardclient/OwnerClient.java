@@ -109,6 +109,18 @@ public final class OwnerClient {
         return node;
     }
 
+    /**
+     * Returns the node's {@link FormatLevel}, or 0 if it is below {@link FormatLevel#ATTACHMENTS}.
+     */
+    public int formatLevel(Deadline deadline) {
+        return call(
+                CallErrors.Kind.READ,
+                () ->
+                        stubWith(deadline)
+                                .describe(DescribeOwnerRequest.getDefaultInstance())
+                                .getFormatLevel());
+    }
+
     public OwnerState describe(Deadline deadline) {
         return call(
                 CallErrors.Kind.READ,

@@ -1,5 +1,6 @@
 package io.lynse.coordinator.stream;
 
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.lease.Leadership;
@@ -14,6 +15,7 @@ import io.lynse.memory.RequestMemory;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.RequestDigest;
 import io.lynse.model.RequestId;
 import io.lynse.model.cluster.ShardGroupId;
@@ -42,8 +44,11 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     private final GroupCalls groups;
     private final ClusterHealth health;
     private final Leadership leadership;
-    private final StreamSupportGate support;
+    private final FormatGate gate;
     private final long blockBytesMax;
+
+    /** Set when a group has stored an event, before the next probe shows it. */
+    private volatile boolean hasStoredEvents;
 
     /**
      * Creates the backend.
@@ -55,12 +60,13 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
             GroupCalls groups,
             ClusterHealth health,
             Leadership leadership,
+            FormatGate gate,
             long blockBytesMax) {
         this.authority = authority;
         this.groups = groups;
         this.health = health;
         this.leadership = leadership;
-        this.support = new StreamSupportGate(authority, health);
+        this.gate = gate;
         this.blockBytesMax = blockBytesMax;
     }
 
@@ -72,8 +78,13 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     @Override
     public List<QueryShard> shards() {
         return groupIds().stream()
-                .<QueryShard>map(id -> new GroupQueryShard(id, groups, support))
+                .<QueryShard>map(id -> new GroupQueryShard(id, groups, this::hasStreams))
                 .toList();
+    }
+
+    /** Returns whether any group is known to have a stream. */
+    private boolean hasStreams() {
+        return hasStoredEvents || health.hasStreams();
     }
 
     /** Returns false if the last probes found no working primary in the group. */
@@ -106,7 +117,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
                                         part -> ids.get(part.shard()),
                                         LinkedHashMap::new,
                                         Collectors.toList()));
-        support.require(partsByGroup.keySet(), deadline);
+        gate.requireForEntries(FormatLevel.STREAMS, partsByGroup.keySet(), deadline);
         var entries =
                 new IngestEntries(
                         ingest.parts(),
@@ -155,7 +166,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
         for (IngestPart part : parts) {
             write(group, OutgoingEntry.appendEvents(entries, part), deadline);
             entries.markStored(part);
-            support.onEventsStored();
+            hasStoredEvents = true;
         }
         return parts.size();
     }
@@ -170,7 +181,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
 
     @Override
     public List<QueryShard> shardsToExpire() {
-        if (leadership.heldLease().isEmpty() || !support.hasStreams()) return List.of();
+        if (leadership.heldLease().isEmpty() || !hasStreams()) return List.of();
         return shards().stream().filter(this::isAvailable).toList();
     }
 
@@ -180,7 +191,7 @@ public final class ClusterLogBackend implements LogBackend, RetentionLoop.Target
     @Override
     public void expire(QueryShard shard, long arrivedBeforeMillis, Deadline deadline) {
         var group = new ShardGroupId(shard.name());
-        support.require(Set.of(group), deadline);
+        gate.requireForEntries(FormatLevel.STREAMS, Set.of(group), deadline);
         write(group, OutgoingEntry.expireBlocks(arrivedBeforeMillis), deadline);
     }
 }

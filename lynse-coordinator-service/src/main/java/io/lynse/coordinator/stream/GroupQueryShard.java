@@ -1,15 +1,19 @@
 package io.lynse.coordinator.stream;
 
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.routing.AttemptTimeouts;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.shardclient.ShardClient;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.ReadContext;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.query.api.QueryShard;
 
+import java.util.function.BooleanSupplier;
+
 /** Runs the requests of the query engine on one shard group, with retries on its other members. */
-record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate support)
+record GroupQueryShard(ShardGroupId group, GroupCalls groups, BooleanSupplier hasStreams)
         implements QueryShard {
     @Override
     public String name() {
@@ -43,7 +47,8 @@ record GroupQueryShard(ShardGroupId group, GroupCalls groups, StreamSupportGate 
     }
 
     private byte[] responseOfOldVersion(ShardClient node) {
-        if (support.hasStreams()) throw StreamSupportGate.outdated(group, node.address().uri());
+        if (hasStreams.getAsBoolean())
+            throw FormatGate.outdated(FormatLevel.STREAMS, group, node.address().uri());
         return new byte[0];
     }
 }

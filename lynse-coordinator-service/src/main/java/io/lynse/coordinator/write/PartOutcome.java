@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * The outcome of the rows that were sent to one shard group.
  *
  * @param error the failure, or null if the rows were written
+ * @param changed the number of rows that the entry changed, if its type reports that
  */
-public record PartOutcome(Part part, @Nullable LynseError error) {
+public record PartOutcome(Part part, @Nullable LynseError error, long changed) {
+
+    public PartOutcome(Part part, @Nullable LynseError error) {
+        this(part, error, 0);
+    }
 
     public enum Status {
         WRITTEN,

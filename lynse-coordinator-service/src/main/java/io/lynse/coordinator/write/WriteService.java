@@ -59,6 +59,7 @@ public final class WriteService {
     private final KeyClaims claims;
     private final HybridClock clock;
     private final PartWriteIds randomWriteIds;
+    private final Supplier<byte[]> writeIds;
 
     /**
      * Creates the service.
@@ -75,6 +76,7 @@ public final class WriteService {
         this.blocks = new IdBlocks(authority);
         this.claims = new KeyClaims(groups, ATTEMPT_TIMEOUT);
         this.clock = clock;
+        this.writeIds = writeIds;
         this.randomWriteIds = PartWriteIds.random(writeIds);
     }
 
@@ -135,7 +137,7 @@ public final class WriteService {
     }
 
     /** Claims the idempotency key, if any, of a request with explicit ids. */
-    private PartWriteIds claimKey(
+    PartWriteIds claimKey(
             CollectionImage collection, @Nullable KeyedRequest keyed, Deadline deadline) {
         if (keyed == null) return randomWriteIds;
         claims.claim(collection, keyed, keyed.claim(), null, deadline);
@@ -288,14 +290,14 @@ public final class WriteService {
         return OutgoingEntry.writeRows(collection.id(), batch, part.rows(), stamp, request);
     }
 
-    private List<PartOutcome> sendParts(
+    List<PartOutcome> sendParts(
             List<Part> parts,
             PartWriteIds writeIds,
             BiFunction<Part, RequestId, OutgoingEntry> entries,
             RequestMemory memory,
             Deadline deadline) {
         Function<Part, Long> encodeAndSend =
-                part -> sendPart(part, entries.apply(part, writeIds.of(part)), deadline);
+                part -> send(part.group(), entries.apply(part, writeIds.of(part)), deadline);
         // Each part retains the memory, because parts in flight outlive an abandoned request.
         List<Result<Long>> results =
                 groups.inParallel(
@@ -303,26 +305,32 @@ public final class WriteService {
         var outcomes = new ArrayList<PartOutcome>(parts.size());
         for (int i = 0; i < parts.size(); i++) {
             outcomes.add(
-                    new PartOutcome(
-                            parts.get(i),
-                            results.get(i) instanceof Result.Failed<Long>(LynseError error)
-                                    ? error
-                                    : null));
+                    switch (results.get(i)) {
+                        case Result.Done<Long>(Long changed) ->
+                                new PartOutcome(parts.get(i), null, changed);
+                        case Result.Failed<Long>(LynseError error) ->
+                                new PartOutcome(parts.get(i), error);
+                    });
         }
         return outcomes;
     }
 
-    private long sendPart(Part part, OutgoingEntry entry, Deadline deadline) {
+    /** Returns a request id for a write without an idempotency key. */
+    RequestId randomRequestId() {
+        return new RequestId(writeIds.get(), 0);
+    }
+
+    long send(ShardGroupId group, OutgoingEntry entry, Deadline deadline) {
         Duration attemptTimeout =
                 ATTEMPT_TIMEOUT.plusMillis(entry.bytes() / ATTEMPT_BYTES_PER_MILLI);
         return groups.write(
-                part.group(),
+                group,
                 attemptTimeout,
                 deadline,
                 (node, fence, attempt) -> node.append(fence, entry, attempt));
     }
 
-    private static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {
+    static void throwIfFailed(List<PartOutcome> outcomes, Ids ids) {
         WriteErrors.of(outcomes, ids)
                 .ifPresent(
                         error -> {

@@ -11,6 +11,7 @@ import io.lynse.coordinator.failover.MonitorScheduler;
 import io.lynse.coordinator.failover.PromotionStats;
 import io.lynse.coordinator.failover.RecordingPeers;
 import io.lynse.coordinator.failover.Switchover;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeBreaker;
@@ -22,8 +23,6 @@ import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.metadata.MetadataAuthority;
 import io.lynse.coordinator.routing.GroupCalls;
 import io.lynse.coordinator.routing.RetryTimeouts;
-import io.lynse.coordinator.search.ReadService;
-import io.lynse.coordinator.search.SearchService;
 import io.lynse.coordinator.shardclient.FakeShard;
 import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.write.WriteService;
@@ -36,6 +35,7 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
@@ -113,7 +113,7 @@ final class FakeCluster implements AutoCloseable {
                                 "http://coordinator:7637",
                                 Duration.ofMillis(600)),
                         NodeBreaker.registry(3),
-                        new Reconciler(authority, leadership, groups, alarms),
+                        new Reconciler(authority, leadership, groups, alarms, gate(authority)),
                         new GroupMonitorCore.Settings(Duration.ofMillis(200), true));
         backend = backend(authority, groups);
     }
@@ -133,6 +133,16 @@ final class FakeCluster implements AutoCloseable {
      * @param groupCalls that coordinator's calls to shard groups
      */
     Backend backend(MetadataAuthority metadata, GroupCalls groupCalls) {
+        return backend(metadata, groupCalls, gate(metadata), 0);
+    }
+
+    /** The in-memory metadata has no owners, so the gate never requests an owner's level. */
+    FormatGate gate(MetadataAuthority metadata) {
+        return new FormatGate(metadata, health, (_, _) -> FormatLevel.VECTORS);
+    }
+
+    Backend backend(
+            MetadataAuthority metadata, GroupCalls groupCalls, FormatGate gate, long rowsMax) {
         var catalog = new CatalogLookup(metadata);
         return ClusterBackend.create(
                 metadata,
@@ -143,11 +153,13 @@ final class FakeCluster implements AutoCloseable {
                         catalog,
                         groupCalls,
                         alarms,
+                        gate,
                         health::outdatedMetadataReason,
                         FakeCluster::writeId),
                 new WriteService(metadata, groupCalls, clock, FakeCluster::writeId),
-                new SearchService(groupCalls),
-                new ReadService(groupCalls));
+                groupCalls,
+                gate,
+                rowsMax);
     }
 
     GroupCalls calls(MetadataAuthority metadata) {

@@ -110,7 +110,11 @@ class LeadershipIT {
         cluster.a.observeLease(new LeaseEpoch(1));
         var reconciler =
                 new Reconciler(
-                        cluster.authority, cluster.leadership, cluster.groups, cluster.alarms);
+                        cluster.authority,
+                        cluster.leadership,
+                        cluster.groups,
+                        cluster.alarms,
+                        cluster.gate(cluster.authority));
         assertThatThrownBy(() -> reconciler.accept(FakeCluster.SG0))
                 .isInstanceOf(LynseException.class)
                 .hasMessageContaining("lease 0 was superseded by lease 1");

@@ -11,6 +11,7 @@ import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.MetadataRecord;
 import io.lynse.metadata.ShardGroupImage;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -135,7 +136,10 @@ class CoordinatorLivenessTest {
                 image.apply(
                         new MetadataRecord.CoordinatorAnnounced(
                                 new CoordinatorImage(
-                                        process, "http://" + process.coordinator() + ":1", times)));
+                                        process,
+                                        "http://" + process.coordinator() + ":1",
+                                        times,
+                                        FormatLevel.ATTACHMENTS)));
         liveness.observe(image, now);
     }
 

@@ -17,6 +17,7 @@ import io.lynse.metadata.LeaseImage;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
@@ -56,7 +57,8 @@ class LeaseElectorTest {
         pollUntilIdle(c1);
         assertThat(metadata.commands())
                 .containsExactly(
-                        new Command.AnnounceCoordinator(holder("c1", "x"), "http://c1:1"),
+                        new Command.AnnounceCoordinator(
+                                holder("c1", "x"), "http://c1:1", FormatLevel.ATTACHMENTS),
                         new Command.AcquireLease(holder("c1", "x"), LeaseEpoch.NONE, 0));
         assertThat(c1.heldLease()).contains(FIRST);
         assertThat(c1.status().role()).isEqualTo(CoordinatorRole.SINGLE);

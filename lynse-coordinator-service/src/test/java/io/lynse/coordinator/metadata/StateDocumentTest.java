@@ -21,11 +21,14 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,25 @@ class StateDocumentTest {
     void topologyRoundTrips() {
         assertThat(StateDocument.image(new ConfigValue("", compact(EQUAL_NODES))))
                 .isEqualTo(EQUAL_NODES);
+    }
+
+    @Test
+    void vectorFieldsRoundTripInADocumentOfVersionTwo() {
+        IndexMode mode = IndexMode.parse("HNSW-L2").orElseThrow();
+        var field =
+                new VectorField(
+                        "image",
+                        8,
+                        ElementType.FLOAT16,
+                        mode,
+                        IndexParameters.of(mode, Map.of("m", 8)));
+        ClusterImage image =
+                IMAGE.apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS))
+                        .apply(
+                                new MetadataRecord.VectorFieldSet(
+                                        IMAGE.collections().firstEntry().getValue().id(), field));
+        assertThat(compact(image).get("version").asInt()).isEqualTo(2);
+        assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.v1.MetadataChange;
 import io.lynse.wire.v1.MetadataChanges;
 
@@ -48,6 +49,9 @@ public final class ChangeWire {
                                 .setParametersJson(parameters);
                 if (mode != null) set.setMode(mode.text());
             }
+            case MetadataRecord.VectorFieldSet(var id, var field) ->
+                    out.setVectorFieldSet(ImageWire.vectorField(id, field));
+            case MetadataRecord.FormatLevelRaised(int level) -> out.setFormatLevelRaised(level);
             case MetadataRecord.DescriptionUpdated(var id, var text) ->
                     out.getDescriptionUpdatedBuilder()
                             .setCollectionId(id.value())
@@ -129,6 +133,12 @@ public final class ChangeWire {
                         set.hasMode() ? ImageWire.mode(set.getMode()) : null,
                         set.getParametersJson());
             }
+            case VECTOR_FIELD_SET ->
+                    new MetadataRecord.VectorFieldSet(
+                            new CollectionId(message.getVectorFieldSet().getCollectionId()),
+                            EntryWire.vectorField(message.getVectorFieldSet().getField()));
+            case FORMAT_LEVEL_RAISED ->
+                    new MetadataRecord.FormatLevelRaised(message.getFormatLevelRaised());
             case DESCRIPTION_UPDATED ->
                     new MetadataRecord.DescriptionUpdated(
                             new CollectionId(message.getDescriptionUpdated().getCollectionId()),

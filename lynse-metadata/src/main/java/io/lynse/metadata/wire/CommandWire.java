@@ -10,6 +10,9 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.index.IndexMode;
+import io.lynse.wire.EntryWire;
+import io.lynse.wire.IndexWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataCommand;
 
@@ -56,6 +59,15 @@ public final class CommandWire {
                                 .setParametersJson(parameters);
                 if (mode != null) set.setMode(mode.text());
             }
+            case Command.CreateVectorField(var id, var field) ->
+                    out.setCreateVectorField(ImageWire.vectorField(id, field));
+            case Command.SetVectorFieldIndex(var id, var field, var mode, var parameters) ->
+                    out.getSetVectorFieldIndexBuilder()
+                            .setCollectionId(id.value())
+                            .setField(field)
+                            .setMode(mode.text())
+                            .setParameters(IndexWire.message(parameters));
+            case Command.RaiseFormatLevel(int level) -> out.setRaiseFormatLevel(level);
             case Command.UpdateDescription(var id, var text) ->
                     out.getUpdateDescriptionBuilder()
                             .setCollectionId(id.value())
@@ -125,8 +137,9 @@ public final class CommandWire {
                     out.getReleaseLeaseBuilder()
                             .setHolder(ImageWire.holder(holder))
                             .setEpoch(epoch.value());
-            case Command.AnnounceCoordinator(var process, var uri) ->
+            case Command.AnnounceCoordinator(var process, var uri, int formatLevel) ->
                     out.getAnnounceCoordinatorBuilder()
+                            .setFormatLevel(formatLevel)
                             .setProcess(ImageWire.holder(process))
                             .setUri(uri);
             case Command.RetireCoordinator(var process, long announcements) ->
@@ -161,6 +174,20 @@ public final class CommandWire {
                         set.hasMode() ? ImageWire.mode(set.getMode()) : null,
                         set.getParametersJson());
             }
+            case CREATE_VECTOR_FIELD ->
+                    new Command.CreateVectorField(
+                            new CollectionId(message.getCreateVectorField().getCollectionId()),
+                            EntryWire.vectorField(message.getCreateVectorField().getField()));
+            case SET_VECTOR_FIELD_INDEX -> {
+                var set = message.getSetVectorFieldIndex();
+                IndexMode mode = ImageWire.mode(set.getMode());
+                yield new Command.SetVectorFieldIndex(
+                        new CollectionId(set.getCollectionId()),
+                        set.getField(),
+                        mode,
+                        IndexWire.parameters(mode, set.getParameters()));
+            }
+            case RAISE_FORMAT_LEVEL -> new Command.RaiseFormatLevel(message.getRaiseFormatLevel());
             case UPDATE_DESCRIPTION ->
                     new Command.UpdateDescription(
                             new CollectionId(message.getUpdateDescription().getCollectionId()),
@@ -262,7 +289,8 @@ public final class CommandWire {
             case ANNOUNCE_COORDINATOR ->
                     new Command.AnnounceCoordinator(
                             ImageWire.holder(message.getAnnounceCoordinator().getProcess()),
-                            message.getAnnounceCoordinator().getUri());
+                            message.getAnnounceCoordinator().getUri(),
+                            message.getAnnounceCoordinator().getFormatLevel());
             case RETIRE_COORDINATOR ->
                     new Command.RetireCoordinator(
                             ImageWire.holder(message.getRetireCoordinator().getProcess()),

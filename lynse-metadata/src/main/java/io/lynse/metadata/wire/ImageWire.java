@@ -16,11 +16,15 @@ import io.lynse.metadata.ReplicaState;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
+import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.wire.EntryWire;
 import io.lynse.wire.Wire;
 import io.lynse.wire.v1.MetadataBuckets;
 import io.lynse.wire.v1.MetadataCollection;
@@ -32,6 +36,7 @@ import io.lynse.wire.v1.MetadataLease;
 import io.lynse.wire.v1.MetadataMember;
 import io.lynse.wire.v1.MetadataReplica;
 import io.lynse.wire.v1.MetadataReplicaState;
+import io.lynse.wire.v1.MetadataVectorField;
 
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +53,20 @@ import java.util.TreeSet;
  */
 public final class ImageWire {
 
+    /**
+     * The first collection of an image that has a format level. Protobuf ignores unknown fields, so
+     * an older version would read such an image without its vector fields. The invalid index mode
+     * makes that version reject the image, and becomes its error message.
+     */
+    private static final MetadataCollection FORMAT_MARKER =
+            MetadataCollection.newBuilder()
+                    .setId(Long.MAX_VALUE)
+                    .setDatabase("format")
+                    .setCollection("marker")
+                    .setElementType(Wire.elementType(ElementType.FLOAT32))
+                    .setIndexMode("the metadata has format version 5; upgrade this node")
+                    .build();
+
     private ImageWire() {}
 
     public static MetadataImage image(ClusterImage image) {
@@ -60,7 +79,9 @@ public final class ImageWire {
                         .setMinActiveMembers(image.durability().minActiveMembers())
                         .addAllDatabases(image.databases())
                         .setNextCollectionId(image.nextCollectionId())
-                        .setLease(lease(image.lease()));
+                        .setLease(lease(image.lease()))
+                        .setFormatLevel(image.formatLevel());
+        if (image.formatLevel() >= FormatLevel.ATTACHMENTS) out.addCollections(FORMAT_MARKER);
         image.collections()
                 .values()
                 .forEach(collection -> out.addCollections(collection(collection)));
@@ -90,8 +111,15 @@ public final class ImageWire {
     }
 
     public static ClusterImage image(MetadataImage message) {
+        if (message.getFormatLevel() > FormatLevel.ATTACHMENTS) {
+            throw new IllegalArgumentException(
+                    "the metadata has format level "
+                            + message.getFormatLevel()
+                            + "; upgrade this node");
+        }
         var collections = new TreeMap<String, CollectionImage>();
         for (MetadataCollection entry : message.getCollectionsList()) {
+            if (entry.getId() == FORMAT_MARKER.getId()) continue;
             CollectionImage collection = collection(entry);
             collections.put(collection.name().toString(), collection);
         }
@@ -118,7 +146,8 @@ public final class ImageWire {
                 message.getNextCollectionId(),
                 lease(message.getLease()),
                 coordinators,
-                message.hasTopology() ? HostWire.topology(message.getTopology()) : null);
+                message.hasTopology() ? HostWire.topology(message.getTopology()) : null,
+                message.getFormatLevel());
     }
 
     static MetadataCollection collection(CollectionImage collection) {
@@ -132,6 +161,9 @@ public final class ImageWire {
                         .setIndexParametersJson(collection.indexParameters())
                         .setBuckets(buckets(collection.table()))
                         .setNextId(collection.nextId());
+        collection
+                .vectorFields()
+                .forEach(field -> out.addVectorFields(EntryWire.vectorField(field)));
         if (collection.description() != null) out.setDescription(collection.description());
         if (collection.indexMode() != null) out.setIndexMode(collection.indexMode().text());
         return out.build();
@@ -147,7 +179,15 @@ public final class ImageWire {
                 message.hasIndexMode() ? mode(message.getIndexMode()) : null,
                 message.getIndexParametersJson(),
                 buckets(message.getBuckets()),
-                message.getNextId());
+                message.getNextId(),
+                message.getVectorFieldsList().stream().map(EntryWire::vectorField).toList());
+    }
+
+    static MetadataVectorField vectorField(CollectionId id, VectorField field) {
+        return MetadataVectorField.newBuilder()
+                .setCollectionId(id.value())
+                .setField(EntryWire.vectorField(field))
+                .build();
     }
 
     static IndexMode mode(String text) {
@@ -280,12 +320,16 @@ public final class ImageWire {
                 .setProcess(holder(coordinator.process()))
                 .setUri(coordinator.uri())
                 .setAnnouncements(coordinator.announcements())
+                .setFormatLevel(coordinator.formatLevel())
                 .build();
     }
 
     static CoordinatorImage coordinator(MetadataCoordinator message) {
         return new CoordinatorImage(
-                holder(message.getProcess()), message.getUri(), message.getAnnouncements());
+                holder(message.getProcess()),
+                message.getUri(),
+                message.getAnnouncements(),
+                message.getFormatLevel());
     }
 
     static MetadataHolder holder(LeaseImage.Holder holder) {

@@ -24,12 +24,15 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.ShardGroupId;
 import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
 import io.lynse.wire.v1.MetadataBuckets;
 import io.lynse.wire.v1.MetadataChanges;
 import io.lynse.wire.v1.MetadataCollection;
@@ -91,8 +94,22 @@ class MetadataWireTest {
                     BucketTable.striped(GROUPS, 8),
                     0);
 
+    static final IndexMode HNSW = IndexMode.parse("HNSW-L2").orElseThrow();
+    static final VectorField FIELD =
+            new VectorField(
+                    "image",
+                    8,
+                    ElementType.FLOAT16,
+                    HNSW,
+                    IndexParameters.of(HNSW, Map.of("m", 8)));
+
     static final List<Command> COMMANDS =
             List.of(
+                    new Command.CreateVectorField(ONE, FIELD),
+                    new Command.SetVectorFieldIndex(ONE, "image", HNSW, FIELD.parameters()),
+                    new Command.RaiseFormatLevel(FormatLevel.ATTACHMENTS),
+                    new Command.AnnounceCoordinator(
+                            HOLDER, "http://c:7637", FormatLevel.ATTACHMENTS),
                     new Command.CreateDatabase("db"),
                     new Command.DropDatabase("db"),
                     new Command.DeclareCollection(
@@ -136,6 +153,11 @@ class MetadataWireTest {
 
     static final List<MetadataRecord> RECORDS =
             List.of(
+                    new MetadataRecord.VectorFieldSet(ONE, FIELD),
+                    new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS),
+                    new MetadataRecord.CoordinatorAnnounced(
+                            new CoordinatorImage(
+                                    HOLDER, "http://c:7637", 1, FormatLevel.ATTACHMENTS)),
                     new MetadataRecord.DatabaseCreated("db"),
                     new MetadataRecord.DatabaseDropped("db"),
                     new MetadataRecord.CollectionDeclared(FULL),
@@ -204,6 +226,20 @@ class MetadataWireTest {
         ClusterImage image = image(FULL, BARE);
         assertThat(ImageWire.image(MetadataImage.parseFrom(ImageWire.image(image).toByteArray())))
                 .isEqualTo(image);
+    }
+
+    @Test
+    void anImageWithAFormatLevelRoundTripsAndStopsAnOlderDecoder() {
+        ClusterImage image =
+                image(FULL, BARE)
+                        .apply(new MetadataRecord.FormatLevelRaised(FormatLevel.ATTACHMENTS))
+                        .apply(new MetadataRecord.VectorFieldSet(ONE, FIELD));
+        MetadataImage message = ImageWire.image(image);
+        assertThat(ImageWire.image(message)).isEqualTo(image);
+        // An older version decodes every element of the list as a collection.
+        assertThatThrownBy(() -> ImageWire.collection(message.getCollections(0)))
+                .hasMessageContaining("upgrade this node");
+        assertThat(ImageWire.image(image(FULL, BARE)).getCollectionsCount()).isEqualTo(2);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.LeaseEpoch;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.cluster.NodeId;
 import io.lynse.model.cluster.RaftRole;
 import io.lynse.shard.metadata.raft.CommitNotifier;
@@ -401,6 +402,7 @@ public final class MetadataOwner implements AutoCloseable {
     public OwnerReport describe() {
         var out =
                 OwnerReport.newBuilder()
+                        .setFormatLevel(FormatLevel.ATTACHMENTS)
                         .setNodeId(raft.getId().toString())
                         .setDeparture(shutdownOrder.state());
         RaftGroupId group = group().orElse(null);

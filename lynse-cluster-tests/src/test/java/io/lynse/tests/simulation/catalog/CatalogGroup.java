@@ -65,7 +65,9 @@ final class CatalogGroup {
                     collections.putIfAbsent(
                             declared.id(), new Collection(declared.info(), new TreeMap<>()));
             case CatalogRepair.Drop(CollectionId dropped) -> collections.remove(dropped);
-            case CatalogRepair.SetIndex _, CatalogRepair.SetDescription _ -> {}
+            case CatalogRepair.SetIndex _,
+                    CatalogRepair.DefineVectorField _,
+                    CatalogRepair.SetDescription _ -> {}
         }
     }
 

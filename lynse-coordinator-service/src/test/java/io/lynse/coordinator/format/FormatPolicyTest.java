@@ -1,8 +1,8 @@
-package io.lynse.coordinator.stream;
+package io.lynse.coordinator.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lynse.coordinator.stream.StreamSupportPolicy.Verdict;
+import io.lynse.coordinator.format.FormatPolicy.Verdict;
 import io.lynse.metadata.MemberImage;
 import io.lynse.metadata.ShardGroupImage;
 import io.lynse.model.FormatLevel;
@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-class StreamSupportPolicyTest {
+class FormatPolicyTest {
     private static final ShardGroupImage FIRST = group("sg0", "a");
     private static final ShardGroupImage SECOND = group("sg1", "b");
     private static final int OLD = FormatLevel.VECTORS;
@@ -34,11 +34,12 @@ class StreamSupportPolicyTest {
     }
 
     private static Verdict decide(
-            ShardGroupImage target, boolean hasStreams, Map<String, Integer> levels) {
-        return StreamSupportPolicy.decide(
+            ShardGroupImage target, boolean confirmed, Map<String, Integer> levels) {
+        return FormatPolicy.decide(
+                CURRENT,
                 List.of(FIRST, SECOND),
                 Set.of(target.id()),
-                hasStreams,
+                confirmed,
                 uri -> Optional.ofNullable(levels.get(uri)));
     }
 
@@ -53,10 +54,17 @@ class StreamSupportPolicyTest {
     }
 
     @Test
-    void onceAStreamExistsOnlyAnOldMemberOfATargetGroupBlocks() {
+    void onceConfirmedOnlyAnOldMemberOfATargetGroupBlocks() {
         assertThat(decide(SECOND, true, Map.of())).isEqualTo(new Verdict.Supported());
         assertThat(decide(FIRST, true, Map.of("b", OLD))).isEqualTo(new Verdict.Supported());
         assertThat(decide(SECOND, true, Map.of("b", OLD)))
                 .isEqualTo(new Verdict.Outdated(SECOND.id(), "b"));
+    }
+
+    @Test
+    void aReadIsRefusedOnlyIfEveryInSyncMemberIsKnownToBeOutdated() {
+        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.of(OLD))).contains("a");
+        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.of(CURRENT))).isEmpty();
+        assertThat(FormatPolicy.blocksReads(CURRENT, FIRST, _ -> Optional.empty())).isEmpty();
     }
 }

@@ -1,0 +1,69 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.CatalogLookup;
+import io.lynse.coordinator.search.PageService;
+import io.lynse.coordinator.write.AttachmentWriteService;
+import io.lynse.http.backend.BlobOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
+import io.lynse.model.blob.BlobRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Resolves the collection name and reads or writes blobs. Retries if the collection was replaced.
+ */
+record ClusterBlobs(CatalogLookup catalog, AttachmentWriteService writes, PageService reads)
+        implements BlobOperations {
+    @Override
+    public void writeBlob(
+            CollectionName name,
+            String key,
+            ByteBuffer content,
+            RequestMemory memory,
+            Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    writes.writeBlob(collection, key, content, deadline);
+                    return true;
+                });
+    }
+
+    @Override
+    public Optional<ByteBuffer> readBlob(
+            CollectionName name,
+            String key,
+            BlobRange range,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection -> reads.readBlob(collection, key, range, memory, reading, deadline));
+    }
+
+    @Override
+    public boolean deleteBlob(CollectionName name, String key, Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> writes.deleteBlob(collection, key, deadline));
+    }
+
+    @Override
+    public List<String> listBlobKeys(
+            CollectionName name,
+            @Nullable String after,
+            int limit,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection -> reads.listBlobKeys(collection, after, limit, reading, deadline));
+    }
+}

@@ -1,0 +1,50 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.CatalogLookup;
+import io.lynse.coordinator.search.PageService;
+import io.lynse.coordinator.write.AttachmentWriteService;
+import io.lynse.http.backend.FilterOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.ReadContext;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+
+/**
+ * Resolves the collection name, and pages through, counts or deletes rows. Retries if the
+ * collection was replaced.
+ */
+record ClusterFilters(CatalogLookup catalog, AttachmentWriteService writes, PageService reads)
+        implements FilterOperations {
+    @Override
+    public RowPage readPage(
+            CollectionName name,
+            PageRequest request,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> reads.readPage(collection, request, memory, reading, deadline));
+    }
+
+    @Override
+    public long count(
+            CollectionName name,
+            RowScope scope,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> reads.count(collection, scope, reading, deadline));
+    }
+
+    @Override
+    public long deleteMatching(CollectionName name, Ids ids, Condition where, Deadline deadline) {
+        return catalog.withCollection(
+                name, collection -> writes.deleteMatching(collection, ids, where, deadline));
+    }
+}

@@ -1,0 +1,27 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.CatalogLookup;
+import io.lynse.coordinator.search.AttachmentSearchService;
+import io.lynse.http.backend.TextOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.ReadContext;
+import io.lynse.model.text.TextQuery;
+
+/** Resolves the collection name and searches text. Retries if the collection was replaced. */
+record ClusterText(CatalogLookup catalog, AttachmentSearchService searches)
+        implements TextOperations {
+    @Override
+    public Hits searchText(
+            CollectionName name,
+            TextQuery query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection -> searches.searchText(collection, query, memory, reading, deadline));
+    }
+}

@@ -1,0 +1,143 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.collection.CatalogLookup;
+import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.search.AttachmentSearchService;
+import io.lynse.coordinator.search.ReadService;
+import io.lynse.coordinator.write.AttachmentWriteService;
+import io.lynse.http.backend.SearchOperations;
+import io.lynse.http.backend.VectorFieldOperations;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionName;
+import io.lynse.model.Deadline;
+import io.lynse.model.Hits;
+import io.lynse.model.IdempotencyKey;
+import io.lynse.model.Query;
+import io.lynse.model.ReadContext;
+import io.lynse.model.RowSelection;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * Resolves collection and field names for named and sparse vectors. Retries if the collection was
+ * replaced.
+ */
+record ClusterVectorFields(
+        CatalogLookup catalog,
+        CollectionService collections,
+        AttachmentWriteService writes,
+        AttachmentSearchService searches,
+        ReadService reads)
+        implements VectorFieldOperations {
+    @Override
+    public List<VectorField> listVectorFields(CollectionName name) {
+        return catalog.require(name).vectorFields();
+    }
+
+    @Override
+    public void createVectorField(CollectionName name, VectorField field, Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    collections.createVectorField(collection, field, deadline);
+                    return true;
+                });
+    }
+
+    @Override
+    public void setVectorFieldIndex(
+            CollectionName name,
+            String field,
+            IndexMode mode,
+            IndexParameters parameters,
+            Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    collections.setVectorFieldIndex(collection, field, mode, parameters, deadline);
+                    return true;
+                });
+    }
+
+    @Override
+    public void attach(
+            CollectionName name,
+            AttachmentBatch batch,
+            @Nullable IdempotencyKey key,
+            RequestMemory memory,
+            Deadline deadline) {
+        catalog.withCollection(
+                name,
+                collection -> {
+                    Runnable requireRows =
+                            () ->
+                                    reads.read(
+                                            collection,
+                                            new RowSelection.ById(batch.ids()),
+                                            false,
+                                            false,
+                                            memory,
+                                            ReadContext.defaults(),
+                                            deadline);
+                    switch (batch) {
+                        case AttachmentBatch.Sparse sparse ->
+                                writes.attachSparse(
+                                        collection, sparse, key, requireRows, memory, deadline);
+                        case AttachmentBatch.Named named ->
+                                writes.attachNamed(
+                                        collection,
+                                        catalog.requireVectorField(collection, named.field()),
+                                        named,
+                                        key,
+                                        requireRows,
+                                        memory,
+                                        deadline);
+                    }
+                    return true;
+                });
+    }
+
+    @Override
+    public SearchOperations.SearchResult searchVectorField(
+            CollectionName name,
+            String field,
+            Query query,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        var found =
+                catalog.withCollection(
+                        name,
+                        collection ->
+                                searches.searchVectorField(
+                                        collection,
+                                        catalog.requireVectorField(collection, field),
+                                        query,
+                                        memory,
+                                        reading,
+                                        deadline));
+        return new SearchOperations.SearchResult(found.results().getFirst(), found.holdsTextIds());
+    }
+
+    @Override
+    public Hits searchSparse(
+            CollectionName name,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext reading,
+            Deadline deadline) {
+        return catalog.withCollection(
+                name,
+                collection ->
+                        searches.searchSparse(
+                                collection, query, options, memory, reading, deadline));
+    }
+}

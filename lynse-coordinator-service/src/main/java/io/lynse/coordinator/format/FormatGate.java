@@ -1,0 +1,219 @@
+package io.lynse.coordinator.format;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.shardclient.NodeAddress;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.Command;
+import io.lynse.metadata.CoordinatorImage;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.cluster.ShardGroupId;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntBiFunction;
+
+/**
+ * Applies {@link FormatPolicy} to the latest probe results, and records a confirmed level in the
+ * metadata. The record lets a coordinator that starts while a member is down use the level.
+ * Thread-safe.
+ */
+public final class FormatGate {
+    private static final Logger log = LoggerFactory.getLogger(FormatGate.class);
+
+    /** Covers the first probes of a coordinator or a member that has just started. */
+    private static final Duration REPORT_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+    /** The timeout of, and the minimum interval between, background attempts to record a level. */
+    private static final Duration RECORD_INTERVAL = Duration.ofSeconds(10);
+
+    private final MetadataAuthority authority;
+    private final ClusterHealth health;
+    private final ToIntBiFunction<NodeAddress, Deadline> ownerLevel;
+    private final AtomicInteger confirmedLevel = new AtomicInteger(FormatLevel.VECTORS);
+    private final AtomicLong nextRecordNanos = new AtomicLong(System.nanoTime());
+
+    /**
+     * Creates the gate.
+     *
+     * @param ownerLevel requests the format level of a metadata owner
+     */
+    public FormatGate(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            ToIntBiFunction<NodeAddress, Deadline> ownerLevel) {
+        this.authority = authority;
+        this.health = health;
+        this.ownerLevel = ownerLevel;
+    }
+
+    /**
+     * Returns when the log entries of a level may be sent to the groups.
+     *
+     * @throws LynseException Unavailable, with the member that prevents it
+     */
+    public void requireForEntries(int level, Set<ShardGroupId> targets, Deadline deadline) {
+        requireMembers(level, targets, deadline);
+        // Log streams need no record, because the members report whether they store any.
+        if (level > FormatLevel.STREAMS && authority.image().formatLevel() < level)
+            recordInBackground(level);
+    }
+
+    /**
+     * Fails quickly if no member of a group can serve the calls of a level. An outdated member
+     * rejects such a call without harm, and the read then tries the next member.
+     *
+     * @throws LynseException Unavailable, with an outdated member
+     */
+    public void requireForReads(int level, ShardGroupId group) {
+        Optional<String> uri =
+                FormatPolicy.blocksReads(
+                        level, authority.image().group(group), health::formatLevel);
+        if (uri.isPresent()) throw outdated(level, group, uri.get());
+    }
+
+    /**
+     * Returns when the metadata commands of a level may be proposed, and its log entries may be
+     * sent to the groups.
+     *
+     * @throws LynseException Unavailable, with the member, owner or coordinator that prevents it
+     */
+    public void requireForCommands(int level, Set<ShardGroupId> targets, Deadline deadline) {
+        requireMembers(level, targets, deadline);
+        if (authority.image().formatLevel() < level) record(level, deadline);
+    }
+
+    private void requireMembers(int level, Set<ShardGroupId> targets, Deadline deadline) {
+        Deadline wait = deadline.atMost(REPORT_WAIT);
+        while (true) {
+            ClusterImage image = authority.image();
+            boolean confirmed =
+                    Math.max(confirmedLevel.get(), image.formatLevel()) >= level
+                            || (level == FormatLevel.STREAMS && health.hasStreams());
+            switch (FormatPolicy.decide(
+                    level, image.groups().values(), targets, confirmed, health::formatLevel)) {
+                case FormatPolicy.Verdict.Supported() -> {
+                    if (!confirmed) confirmedLevel.accumulateAndGet(level, Math::max);
+                    return;
+                }
+                case FormatPolicy.Verdict.Outdated(ShardGroupId group, String uri) ->
+                        throw outdated(level, group, uri);
+                case FormatPolicy.Verdict.Unreported(ShardGroupId group, String uri) -> {
+                    if (wait.passed() || Thread.currentThread().isInterrupted()) {
+                        throw unavailable(
+                                "the cluster's first use of %s needs the version of every member, but %s of shard group %s has not responded to this coordinator; start that member or remove it"
+                                        .formatted(features(level), uri, group));
+                    }
+                    authority.awaitNewer(image, wait.atMost(POLL_INTERVAL));
+                }
+            }
+        }
+    }
+
+    /** A data write needs neither the record nor a metadata quorum, so it does not wait. */
+    private void recordInBackground(int level) {
+        long now = System.nanoTime();
+        long due = nextRecordNanos.get();
+        if (now - due < 0 || !nextRecordNanos.compareAndSet(due, now + RECORD_INTERVAL.toNanos()))
+            return;
+        Thread.ofVirtual()
+                .name("lynse-format-level")
+                .start(
+                        () -> {
+                            try {
+                                record(level, Deadline.after(RECORD_INTERVAL));
+                            } catch (LynseException failed) {
+                                log.atInfo()
+                                        .addKeyValue("reason", failed.getMessage())
+                                        .log("format level not recorded in the metadata yet");
+                            }
+                        });
+    }
+
+    /** An older owner stops at an unknown command, and an older coordinator cannot follow it. */
+    private void record(int level, Deadline deadline) {
+        ClusterImage image = authority.confirmedImage(deadline);
+        if (image.formatLevel() >= level) return;
+        // Members may have been added since the local confirmation, and any member can become an
+        // owner.
+        if (FormatPolicy.decide(
+                        level,
+                        image.groups().values(),
+                        image.groups().keySet(),
+                        true,
+                        health::formatLevel)
+                instanceof FormatPolicy.Verdict.Outdated(ShardGroupId group, String uri)) {
+            throw outdated(level, group, uri);
+        }
+        for (CoordinatorImage coordinator : image.coordinators().values()) {
+            if (coordinator.formatLevel() < level)
+                throw outdated(level, "the coordinator " + coordinator.uri());
+        }
+        for (NodeAddress owner : authority.quorumHealth().addresses()) {
+            if (!hasReportedAsMember(image, owner, level)) requireOwner(level, owner, deadline);
+        }
+        authority.propose(new Command.RaiseFormatLevel(level), deadline);
+    }
+
+    private boolean hasReportedAsMember(ClusterImage image, NodeAddress owner, int level) {
+        return image.groups().values().stream()
+                .flatMap(group -> group.members().stream())
+                .filter(
+                        member ->
+                                NodeAddress.parse(member.uri())
+                                        .grpcAddress()
+                                        .equals(owner.grpcAddress()))
+                .anyMatch(
+                        member ->
+                                health.formatLevel(member.uri()).orElse(FormatLevel.VECTORS)
+                                        >= level);
+    }
+
+    private void requireOwner(int level, NodeAddress owner, Deadline deadline) {
+        int reported;
+        try {
+            reported = ownerLevel.applyAsInt(owner, deadline.atMost(REPORT_WAIT));
+        } catch (LynseException failed) {
+            throw new LynseException(
+                    new LynseError.Unavailable(
+                            "the cluster's first use of %s needs the version of every metadata owner, but %s has not responded; start that owner or replace it"
+                                    .formatted(features(level), owner),
+                            RETRY_AFTER),
+                    failed);
+        }
+        if (reported < level) throw outdated(level, "the metadata owner " + owner);
+    }
+
+    /** Returns the error for a member whose version lacks a level. */
+    public static LynseException outdated(int level, ShardGroupId group, String uri) {
+        return outdated(level, uri + " of shard group " + group);
+    }
+
+    private static LynseException outdated(int level, String process) {
+        return unavailable(
+                "%s runs a version without %s; upgrade that node"
+                        .formatted(process, features(level)));
+    }
+
+    private static String features(int level) {
+        return level == FormatLevel.STREAMS
+                ? "log streams"
+                : "text search, attached vectors, blobs and paged reads";
+    }
+
+    private static LynseException unavailable(String reason) {
+        return new LynseException(new LynseError.Unavailable(reason, RETRY_AFTER));
+    }
+}

@@ -1,0 +1,220 @@
+package io.lynse.coordinator.search;
+
+import io.lynse.coordinator.format.FormatGate;
+import io.lynse.coordinator.merge.TopK;
+import io.lynse.coordinator.routing.AttemptTimeouts;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.GroupHits;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.memory.RequestMemory;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.Hits;
+import io.lynse.model.Query;
+import io.lynse.model.ReadContext;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.cluster.ShardGroupId;
+import io.lynse.model.index.Metric;
+import io.lynse.model.text.TextQuery;
+import io.lynse.model.text.TextStatistics;
+
+import java.util.List;
+
+/**
+ * Runs text, sparse and named-field searches on all shard groups of a collection, and merges their
+ * results. Unavailable groups are handled as in {@link SearchService}.
+ */
+public final class AttachmentSearchService {
+    /** The first search of a segment builds its index, so any search may be as slow as a scan. */
+    private static final AttemptTimeouts TIMEOUTS = ReadService.FILTERED_TIMEOUTS;
+
+    /** BM25 and sparse scores are ordered like an inner product: higher is better. */
+    private static final Metric HIGHEST_FIRST = Metric.IP;
+
+    private final GroupCalls groups;
+    private final FormatGate gate;
+
+    public AttachmentSearchService(GroupCalls groups, FormatGate gate) {
+        this.groups = groups;
+        this.gate = gate;
+    }
+
+    /** Searches a named field with that field's metric. */
+    public SearchService.Result searchVectorField(
+            CollectionImage collection,
+            VectorField field,
+            Query query,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        for (float component : query.vector())
+            SearchService.rejectNonFinite(!Float.isFinite(component), "vector");
+        if (query.vector().length != field.dimension()) {
+            throw new LynseException(
+                    LynseError.invalid(
+                            "vector",
+                            "Dimension mismatch: expected "
+                                    + field.dimension()
+                                    + ", got "
+                                    + query.vector().length));
+        }
+        var effective = new Query(query.vector(), query.options().withMetric(field.metric()));
+        List<GroupHits> found =
+                new Search(collection, memory, context, deadline)
+                        .onAllGroups(
+                                (node, fence, attempt) -> {
+                                    try {
+                                        return node.searches()
+                                                .searchVectorField(
+                                                        fence,
+                                                        collection.id(),
+                                                        field.name(),
+                                                        effective,
+                                                        memory,
+                                                        attempt);
+                                    } catch (LynseException failed) {
+                                        throw isUndefinedField(failed.error())
+                                                ? new LynseException(
+                                                        new LynseError.NotFound(
+                                                                "collection",
+                                                                collection.id().toString()),
+                                                        failed)
+                                                : failed;
+                                    }
+                                })
+                        .results();
+        Hits merged =
+                TopK.merge(
+                        found.stream().map(hits -> hits.results().getFirst()).toList(),
+                        field.metric(),
+                        query.options().k());
+        return new SearchService.Result(
+                List.of(merged), found.stream().anyMatch(GroupHits::holdsTextIds));
+    }
+
+    /**
+     * The metadata has the field, so the group missed its definition. That is handled like a
+     * missing collection: the read triggers a reconciliation and waits for it.
+     */
+    private static boolean isUndefinedField(LynseError error) {
+        return error instanceof LynseError.InvalidArgument(String key, _)
+                && key.equals("vector_field");
+    }
+
+    public Hits searchSparse(
+            CollectionImage collection,
+            SparseVector query,
+            Query.Options options,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        List<Hits> found =
+                new Search(collection, memory, context, deadline)
+                        .onAllGroups(
+                                (node, fence, attempt) ->
+                                        node.searches()
+                                                .searchSparse(
+                                                        fence,
+                                                        collection.id(),
+                                                        query,
+                                                        options,
+                                                        memory,
+                                                        attempt))
+                        .results();
+        return TopK.merge(found, HIGHEST_FIRST, options.k());
+    }
+
+    /**
+     * Runs a BM25 search. Several groups first return their statistics and then score with the sum,
+     * so that scores do not depend on how the rows are distributed.
+     */
+    public Hits searchText(
+            CollectionImage collection,
+            TextQuery query,
+            RequestMemory memory,
+            ReadContext context,
+            Deadline deadline) {
+        var search = new Search(collection, memory, context, deadline);
+        if (collection.table().groups().size() == 1) {
+            return search.onAllGroups(
+                            (node, fence, attempt) ->
+                                    node.searches()
+                                            .searchText(
+                                                    fence,
+                                                    collection.id(),
+                                                    query,
+                                                    null,
+                                                    memory,
+                                                    attempt))
+                    .results()
+                    .getFirst();
+        }
+        GroupResponses<TextStatistics> statistics =
+                search.onAllGroups(
+                        (node, fence, attempt) ->
+                                node.searches()
+                                        .textStatistics(
+                                                fence, collection.id(), query, memory, attempt));
+        TextStatistics total =
+                statistics.results().stream().reduce(TextStatistics.EMPTY, TextStatistics::plus);
+        // A group that missed the first step is not part of the statistics, so it is not scored.
+        List<Hits> found =
+                search.on(
+                                statistics.groups(),
+                                (node, fence, attempt) ->
+                                        node.searches()
+                                                .searchText(
+                                                        fence,
+                                                        collection.id(),
+                                                        query,
+                                                        total,
+                                                        memory,
+                                                        attempt))
+                        .results();
+        return TopK.merge(found, HIGHEST_FIRST, query.k());
+    }
+
+    /** The parameters that all calls of one search share. */
+    private final class Search {
+        private final CollectionImage collection;
+        private final RequestMemory memory;
+        private final ReadContext context;
+        private final Deadline deadline;
+
+        Search(
+                CollectionImage collection,
+                RequestMemory memory,
+                ReadContext context,
+                Deadline deadline) {
+            this.collection = collection;
+            this.memory = memory;
+            this.context = context;
+            this.deadline = deadline;
+        }
+
+        <T> GroupResponses<T> onAllGroups(GroupCalls.ReadAttempt<T> attempt) {
+            return on(collection.table().groups(), attempt);
+        }
+
+        <T> GroupResponses<T> on(List<ShardGroupId> targets, GroupCalls.ReadAttempt<T> attempt) {
+            var results =
+                    groups.inParallel(
+                            targets,
+                            group -> {
+                                gate.requireForReads(FormatLevel.ATTACHMENTS, group);
+                                // Hold the memory, because in-flight searches can outlive an
+                                // abandoned request.
+                                return memory.whileRetained(
+                                        () ->
+                                                groups.read(
+                                                        group, TIMEOUTS, context, deadline,
+                                                        attempt));
+                            });
+            return GroupResponses.of(targets, results, context.allowsPartial())
+                    .recordedIn(context, collection);
+        }
+    }
+}
