@@ -40,6 +40,8 @@ public final class PostingScorer {
     private final double[] sums = new double[WINDOW_ROWS];
     private final long[] touched = new long[WINDOW_ROWS / Long.SIZE];
     private final WorkTimer timer;
+    // The first windows are small, because nothing can be pruned until the result is full.
+    private int windowRows = Long.SIZE;
 
     public PostingScorer(WorkTimer timer) {
         this.timer = timer;
@@ -94,6 +96,7 @@ public final class PostingScorer {
             for (int base = nextWindow(); base < index.size(); base = nextWindow()) {
                 for (int term = 0; term < essential; term++) accumulate(term, base);
                 collect(base);
+                windowRows = Math.min(WINDOW_ROWS, 2 * windowRows);
             }
         }
 
@@ -116,7 +119,7 @@ public final class PostingScorer {
             for (; position < end; position++) {
                 int row = index.row(position);
                 int offset = row - base;
-                if (offset >= WINDOW_ROWS) break;
+                if (offset >= windowRows) break;
                 sums[offset] += formula.score(weight, row, index.value(position));
                 touched[offset >>> 6] |= 1L << offset;
             }

@@ -40,7 +40,7 @@ final class Bm25 {
      * @param densityMax the largest quotient of term frequency and document length
      */
     double scoreMax(double weight, float frequencyMax, float densityMax) {
-        // Without any document, both quotients are infinite and the bound is 0.
+        // If the term has no postings, both maxima are 0, and so is the bound.
         return weight / (1 + BASE / frequencyMax + perToken / densityMax);
     }
 }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
  * does no stemming or normalization, and has no stop words. Not thread-safe.
  */
 final class Tokenizer {
+    private static final int ASCII_END = 0x80;
     private static final int CAPITAL_I_WITH_DOT = 0x130;
     private static final int COMBINING_DOT = 0x307;
     private static final int CAPITAL_SIGMA = 0x3A3;
@@ -39,11 +40,21 @@ final class Tokenizer {
                 || Character.getType(codePoint) == Character.OTHER_NUMBER;
     }
 
+    private BytesRef lowerCase(String text, int start, int end) {
+        token.clear();
+        for (int at = start; at < end; at++) {
+            char character = text.charAt(at);
+            if (character >= ASCII_END) return lowerCaseUnicode(text, start, end);
+            token.append((byte) Character.toLowerCase(character));
+        }
+        return token.get();
+    }
+
     /**
      * Applies Unicode's full lower-case mapping. String.toLowerCase is not used, because it takes
      * quadratic time for a token with many of the two special characters.
      */
-    private BytesRef lowerCase(String text, int start, int end) {
+    private BytesRef lowerCaseUnicode(String text, int start, int end) {
         lowered.setLength(0);
         boolean afterCased = false;
         for (int at = start; at < end; ) {

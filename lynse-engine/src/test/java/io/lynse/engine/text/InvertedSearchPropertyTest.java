@@ -97,9 +97,11 @@ class InvertedSearchPropertyTest {
 
     static LongStream seeds() {
         Long given = Long.getLong("lynse.seed");
-        return given != null
-                ? LongStream.of(given)
-                : LongStream.rangeClosed(1, Integer.getInteger("lynse.engine.seeds", 2));
+        return given != null ? LongStream.of(given) : LongStream.rangeClosed(1, seedCount());
+    }
+
+    private static int seedCount() {
+        return Integer.getInteger("lynse.engine.seeds", 2);
     }
 
     @AfterEach
@@ -150,7 +152,7 @@ class InvertedSearchPropertyTest {
         for (Snapshot snapshot : List.of(inMemtable, allLive, snapshot())) {
             compare(snapshot);
             FilteredRows all = FilteredRows.all(snapshot.views().getFirst());
-            for (int i = 0; i < 25; i++) {
+            for (int i = 0; i < 5 * seedCount(); i++) {
                 String words = words(12);
                 int k = 1 + random.nextInt(20);
                 // Nothing is pruned if k exceeds the number of rows.

@@ -115,7 +115,7 @@ final class NaiveCorpus {
     }
 
     private static boolean counts(Document row, boolean filtered) {
-        return !row.deleted() && (!filtered || row.fields().get("n") instanceof Long n && n < 3);
+        return !row.deleted() && (!filtered || (row.fields().get("n") instanceof Long n && n < 3));
     }
 
     private static List<String> tokens(Object value) {
