@@ -132,4 +132,14 @@ public final class EngineHealth {
         Store store = replica.storeIfOpen();
         return store == null ? null : store.dataset(VectorDataset.class);
     }
+
+    /** Returns the heap size of the in-memory segment indexes of the whole process. */
+    public long segmentIndexBytes() {
+        return resources.segmentIndexes.bytes();
+    }
+
+    /** Returns the number of segment indexes that the process has yet to build in the background. */
+    public int pendingSegmentIndexes() {
+        return resources.segmentIndexes.pending();
+    }
 }

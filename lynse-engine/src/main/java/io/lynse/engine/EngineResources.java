@@ -37,6 +37,8 @@ public final class EngineResources implements AutoCloseable {
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
 
+    final TaskPool fieldIndexChecks = TaskPool.lowPriority("lynse-field-index");
+
     /** Held by the engine that runs the warm-up. Compiled code serves the whole process. */
     final Semaphore warmUpPermit = new Semaphore(1);
 
@@ -76,6 +78,7 @@ public final class EngineResources implements AutoCloseable {
     public void close() {
         searchPool.close();
         quantizedVectors.close();
+        fieldIndexChecks.close();
         segmentIndexes.close();
         verifications.close();
         mergeFollowUps.close();

@@ -1,5 +1,6 @@
 package io.lynse.engine;
 
+import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
 import io.lynse.engine.apply.CollectionUpdates;
 import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.catalog.CatalogImage;
@@ -48,6 +49,7 @@ final class VectorDataset implements Dataset {
     private final IndexScheduler indexing;
     private final CollectionUpdates updates;
     private final TaskGroup verifications;
+    private final BackgroundFieldIndexer fieldIndexer;
     private final RowChecksums checksums = new RowChecksums();
     private final @Nullable Path warmUpDirectory; // null: warm-up is disabled
     private volatile @Nullable StartupWarmUp warmUp;
@@ -74,6 +76,10 @@ final class VectorDataset implements Dataset {
                         new ViewRunner(updates::catalog, collections, resources),
                         collections,
                         resources);
+        fieldIndexer = new BackgroundFieldIndexer(
+                () -> collections.all().stream().map(Collection::id).toList(),
+                id -> collections.getForRead(id).view(),
+                resources.segmentIndexes, resources.fieldIndexChecks.newGroup());
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 
@@ -95,6 +101,7 @@ final class VectorDataset implements Dataset {
         indexing.onGraphBuilt(host.requestCheckpoint());
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
+        fieldIndexer.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
@@ -196,6 +203,7 @@ final class VectorDataset implements Dataset {
             started.close();
             resources.warmUpPermit.release();
         }
+        fieldIndexer.close();
         verifications.close();
         collections.close();
         flushes.close();

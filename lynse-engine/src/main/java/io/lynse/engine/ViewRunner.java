@@ -47,7 +47,7 @@ final class ViewRunner {
         this.catalog = catalog;
         this.collections = collections;
         this.pool = resources.searchPool;
-        this.filters = new FilterCache();
+        this.filters = new FilterCache(resources.segmentIndexes);
     }
 
     FilteredRows scope(

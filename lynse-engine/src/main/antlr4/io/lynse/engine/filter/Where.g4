@@ -35,7 +35,13 @@ factor
     | CASE (WHEN condition THEN operand)+ (ELSE operand)? END           # choice
     | CAST '(' operand AS NAME ')'                                      # cast
     | NAME '(' (operand (',' operand)*)? ')'                            # call
-    | (NAME | QUOTED)                                                   # field
+    | (NAME | QUOTED) ('.' key)*                                        # field
+    ;
+
+// A keyword is unambiguous after a dot.
+key
+    : NAME | QUOTED | AND | AS | BETWEEN | CASE | CAST | CONTAINS | ELSE | END | FALSE | IN | IS | LIKE | NOT | NULL
+    | OR | REGEXP | THEN | TRUE | WHEN
     ;
 
 option : '-'? literal ;

@@ -227,7 +227,7 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     private synchronized boolean needsBuild(@Nullable IndexEntry entry, boolean background) {
         return entry == null
-                || isRefused(entry) && (isIdle(entry) || entry.background && !background);
+                || (isRefused(entry) && (isIdle(entry) || (entry.background && !background)));
     }
 
     private boolean isIdle(IndexEntry entry) {
@@ -262,7 +262,7 @@ public final class SegmentIndexCache implements AutoCloseable {
                     entry.id.key.build(
                             segment,
                             more -> {
-                                if (closed || more > 0 && !tryReserve(entry, more)) {
+                                if (closed || (more > 0 && !tryReserve(entry, more))) {
                                     throw new CancellationException("index build cancelled");
                                 }
                             });

@@ -32,7 +32,7 @@ import java.util.Map;
  * operation on null gives null, and a null condition does not match. Values of different types are
  * unequal and unordered. Arrays and objects support only containment and null tests.
  *
- * @param fields the row's values, indexed like the filter's field names
+ * @param fields the row's values, indexed like the filter's paths
  * @param deadlineChecker charged for all work that grows with the length of a string or array
  */
 record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
@@ -160,14 +160,7 @@ record Evaluator(@Nullable Object[] fields, DeadlineChecker deadlineChecker) {
                     ? Boolean.TRUE
                     : operator == Comparison.EQUAL ? Boolean.FALSE : null;
         }
-        return switch (operator) {
-            case EQUAL -> order == 0;
-            case NOT_EQUAL -> order != 0;
-            case LESS -> order < 0;
-            case LESS_OR_EQUAL -> order <= 0;
-            case GREATER -> order > 0;
-            case GREATER_OR_EQUAL -> order >= 0;
-        };
+        return operator.holds(order);
     }
 
     /** Compares by code point, so supplementary characters sort after all others. */

@@ -21,7 +21,7 @@ sealed interface Expression {
     record NumericString(String text, Number number) implements Expression {}
 
     /**
-     * @param index the index of the field's name in {@link Filter#names}
+     * @param index the index of the field in {@link Filter#paths}
      */
     record Field(int index) implements Expression {}
 
@@ -75,6 +75,18 @@ sealed interface Expression {
 
         Comparison(String text) {
             this.symbol = text;
+        }
+
+        /** Returns the result for two operands whose {@code compareTo} gives this order. */
+        boolean holds(int order) {
+            return switch (this) {
+                case EQUAL -> order == 0;
+                case NOT_EQUAL -> order != 0;
+                case LESS -> order < 0;
+                case LESS_OR_EQUAL -> order <= 0;
+                case GREATER -> order > 0;
+                case GREATER_OR_EQUAL -> order >= 0;
+            };
         }
     }
 

@@ -3,6 +3,7 @@ package io.lynse.engine.filter;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
+import io.lynse.engine.fieldindex.FieldPath;
 import io.lynse.engine.filter.Expression.And;
 import io.lynse.engine.filter.Expression.Arithmetic;
 import io.lynse.engine.filter.Expression.Between;
@@ -58,14 +59,14 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
 
     private static final Constant NULL = new Constant(null);
 
-    private final List<String> names = new ArrayList<>();
+    private final List<FieldPath> paths = new ArrayList<>();
     private int operations;
     private int patternSteps;
     private int values;
 
-    /** Returns the referenced field names, in index order. */
-    List<String> names() {
-        return List.copyOf(names);
+    /** Returns the referenced fields, in index order. */
+    List<FieldPath> paths() {
+        return List.copyOf(paths);
     }
 
     @Override
@@ -205,14 +206,20 @@ final class ExpressionBuilder extends WhereBaseVisitor<Expression> {
     @Override
     public Expression visitField(WhereParser.FieldContext field) {
         countValue(field.getStart());
-        String name =
-                field.NAME() != null ? field.NAME().getText() : unquote(field.QUOTED().getSymbol());
-        int index = names.indexOf(name);
+        var keys = new ArrayList<String>();
+        keys.add(name(field.getStart()));
+        for (WhereParser.KeyContext key : field.key()) keys.add(name(key.getStart()));
+        var path = new FieldPath(keys);
+        int index = paths.indexOf(path);
         if (index < 0) {
-            index = names.size();
-            names.add(name);
+            index = paths.size();
+            paths.add(path);
         }
         return new Field(index);
+    }
+
+    private static String name(Token token) {
+        return token.getType() == WhereParser.QUOTED ? unquote(token) : token.getText();
     }
 
     private void countValue(Token value) {

@@ -1,11 +1,7 @@
 package io.lynse.engine.filter;
 
-import io.lynse.engine.row.RowDocument;
 import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
 
-import org.apache.lucene.index.BinaryDocValues;
-import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.ConstantScoreScorerSupplier;
 import org.apache.lucene.search.ConstantScoreWeight;
@@ -13,9 +9,9 @@ import org.apache.lucene.search.Query;
 import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
-import org.apache.lucene.search.TwoPhaseIterator;
 import org.apache.lucene.util.Accountable;
-import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BitSetIterator;
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -26,49 +22,24 @@ import java.io.IOException;
  */
 final class FieldsWeight extends ConstantScoreWeight {
 
-    // The cost of evaluating one row, in Lucene's unit of simple operations.
-    private static final float MATCH_COST = 100;
+    private final SegmentFilter filter;
+    private @Nullable FixedBitSet matches;
 
-    private final Filter filter;
-    private final Deadline deadline;
-    private boolean scorerRequested;
-
-    FieldsWeight(Filter filter, Deadline deadline) {
-        super(new FieldsQuery(filter.text()), 1);
+    FieldsWeight(Condition text, SegmentFilter filter) {
+        super(new FieldsQuery(text), 1);
         this.filter = filter;
-        this.deadline = deadline;
     }
 
     /** Returns whether a scorer was requested from this weight, which indicates a cache miss. */
     boolean wasScorerRequested() {
-        return scorerRequested;
+        return matches != null;
     }
 
     @Override
     public ScorerSupplier scorerSupplier(LeafReaderContext segment) throws IOException {
-        scorerRequested = true;
-        BinaryDocValues fields = segment.reader().getBinaryDocValues(RowDocument.FIELDS);
-        if (fields == null) {
-            throw new CorruptIndexException(
-                    "segment has no doc values for field " + RowDocument.FIELDS,
-                    segment.toString());
-        }
-        Filter.Matcher matcher = filter.matcher(deadline);
-        var rows =
-                new TwoPhaseIterator(fields) {
-                    @Override
-                    public boolean matches() throws IOException {
-                        BytesRef value = fields.binaryValue();
-                        return matcher.matches(value.bytes, value.offset);
-                    }
-
-                    @Override
-                    public float matchCost() {
-                        return MATCH_COST;
-                    }
-                };
+        if (matches == null) matches = filter.matches();
         return ConstantScoreScorerSupplier.fromIterator(
-                TwoPhaseIterator.asDocIdSetIterator(rows),
+                new BitSetIterator(matches, matches.cardinality()),
                 1,
                 ScoreMode.COMPLETE_NO_SCORES,
                 segment.reader().maxDoc());

@@ -1,10 +1,11 @@
 package io.lynse.engine.filter;
 
+import io.lynse.engine.fieldindex.FieldPath;
+import io.lynse.engine.fieldindex.PathReader;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
-import io.lynse.model.field.FieldPicker;
 
 import org.antlr.v4.runtime.ANTLRErrorListener;
 import org.antlr.v4.runtime.BaseErrorListener;
@@ -38,12 +39,12 @@ public final class Filter {
     private static final int ROW_STEPS = 64;
 
     private final Condition text;
-    private final List<String> names;
+    private final List<FieldPath> paths;
     private final Expression condition;
 
-    private Filter(Condition text, List<String> names, Expression condition) {
+    private Filter(Condition text, List<FieldPath> paths, Expression condition) {
         this.text = text;
-        this.names = names;
+        this.paths = paths;
         this.condition = condition;
     }
 
@@ -62,7 +63,7 @@ public final class Filter {
         parser.addParseListener(new DepthLimit());
         var builder = new ExpressionBuilder();
         Expression root = builder.visit(parser.filter());
-        return new Filter(condition, builder.names(), root);
+        return new Filter(condition, builder.paths(), root);
     }
 
     /**
@@ -72,6 +73,15 @@ public final class Filter {
     public Predicate<byte[]> rowPredicate() {
         Matcher matcher = matcher(new Deadline(1, () -> 0)); // This clock never advances.
         return fields -> matcher.matches(fields, 0);
+    }
+
+    /** Returns the fields that the condition refers to. */
+    List<FieldPath> paths() {
+        return paths;
+    }
+
+    Expression condition() {
+        return condition;
     }
 
     /** Returns the condition as the client wrote it. */
@@ -89,7 +99,7 @@ public final class Filter {
     /** Evaluates the filter against one row at a time. Not thread-safe. */
     final class Matcher {
 
-        private final FieldPicker picker = new FieldPicker(names);
+        private final PathReader reader = new PathReader(paths);
         private final DeadlineChecker deadlineChecker;
 
         Matcher(Deadline deadline) {
@@ -104,7 +114,7 @@ public final class Filter {
          */
         boolean matches(byte[] fields, int from) {
             deadlineChecker.spend(ROW_STEPS);
-            return new Evaluator(picker.pick(fields, from), deadlineChecker).isTrue(condition);
+            return new Evaluator(reader.read(fields, from), deadlineChecker).isTrue(condition);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lynse.engine.filter;
 
+import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.memtable.MemtableView;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
@@ -27,9 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the rows that match a filter by scanning them, and caches the matches per segment. The
- * fields in a segment are immutable, so cached results stay valid. They take at most one bit per
- * row and are evicted in LRU order. Thread-safe.
+ * Finds the rows that match a filter, and caches the matches per segment unless the field indexes
+ * give them at almost no cost. The fields in a segment are immutable, so cached results stay valid.
+ * They take at most one bit per row and are evicted in LRU order. Thread-safe.
  */
 public final class FilterCache {
 
@@ -77,6 +78,12 @@ public final class FilterCache {
                 }
             };
 
+    private final SegmentIndexCache indexes;
+
+    public FilterCache(SegmentIndexCache indexes) {
+        this.indexes = indexes;
+    }
+
     /**
      * Parses the condition and evaluates it for all rows without a cached result. This is
      * CPU-bound, so call it on a compute thread. The caller must keep the view retained.
@@ -91,18 +98,20 @@ public final class FilterCache {
         for (ViewPart part : parts) {
             selected.add(
                     switch (part) {
-                        case SegmentView segment ->
-                                selectInSegment(segment.reader(), filter, deadline);
+                        case SegmentView segment -> selectInSegment(segment, filter, deadline);
                         case MemtableView memtable -> selectInMemtable(memtable, filter, deadline);
                     });
         }
         return new FilteredRows(view, List.copyOf(selected));
     }
 
-    private FixedBitSet selectInSegment(LeafReader reader, Filter filter, Deadline deadline)
+    private FixedBitSet selectInSegment(SegmentView segment, Filter filter, Deadline deadline)
             throws IOException {
+        var planned = new SegmentFilter(filter, segment, indexes, deadline);
+        if (planned.isSelective()) return planned.matches();
+        LeafReader reader = segment.reader();
         var selected = new FixedBitSet(reader.maxDoc());
-        var fields = new FieldsWeight(filter, deadline);
+        var fields = new FieldsWeight(filter.text(), planned);
         Weight cached = cache.doCache(fields, ALWAYS);
         ScorerSupplier found = cached.scorerSupplier(reader.getContext());
         // Lucene bypasses the cache while another thread writes to it. A second attempt usually

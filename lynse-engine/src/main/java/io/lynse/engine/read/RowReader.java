@@ -15,6 +15,8 @@ import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.model.Vectors;
+import io.lynse.model.attachment.EncodedAttachments;
+import io.lynse.model.attachment.RowAttachments;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 
@@ -35,7 +37,7 @@ import java.util.TreeSet;
 public final class RowReader {
 
     /** The approximate heap size of one selected row: its id, its stamp and its list entries. */
-    private static final long ROW_BYTES = 192;
+    static final long ROW_BYTES = 192;
 
     private final FilteredRows filteredRows;
     private final ReadView view;
@@ -152,13 +154,24 @@ public final class RowReader {
         return found;
     }
 
+    List<RowAttachments> attachments(List<StoredRow> chosen, RequestMemory memory)
+            throws IOException {
+        var attachments = new ArrayList<RowAttachments>(chosen.size());
+        for (StoredRow row : chosen) {
+            EncodedAttachments encoded = rows[row.part()].attachments(row.row());
+            // Decoding widens float16 components, and each row has a map.
+            if (!encoded.isEmpty()) memory.countHeap(ROW_BYTES + 2L * encoded.length());
+            attachments.add(encoded.decode());
+        }
+        return attachments;
+    }
+
     private StoredRow storedRow(int part, int row, RowId id) throws IOException {
         return new StoredRow(
                 id, new OrderStamp(rows[part].clock(row), rows[part].place(row)), part, row);
     }
 
-    private Rows rows(
-            List<StoredRow> chosen, boolean withVectors, boolean withFields, RequestMemory memory)
+    Rows rows(List<StoredRow> chosen, boolean withVectors, boolean withFields, RequestMemory memory)
             throws IOException {
         int dimension = view.dimension();
         int count = chosen.size();

@@ -1,5 +1,7 @@
 package io.lynse.engine.read;
 
+import io.lynse.model.OrderStamp;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -36,6 +38,14 @@ final class StampOrder {
         if (worstFirst.size() < n) return true;
         long worst = worstFirst.element().stamp().clock();
         return fromTheEnd ? clock >= worst : clock <= worst;
+    }
+
+    /** Like {@link #admits(long)}, but also excludes rows by their position in a batch. */
+    boolean admits(OrderStamp stamp) {
+        if (worstFirst.size() < n) return true;
+        if (n == 0) return false;
+        int order = stamp.compareTo(worstFirst.element().stamp());
+        return fromTheEnd ? order >= 0 : order <= 0;
     }
 
     /** Adds a row for which {@link #admits} returned true. */

@@ -1,0 +1,219 @@
+package io.lynse.engine.filter;
+
+import io.lynse.engine.fieldindex.FieldIndex;
+import io.lynse.engine.fieldindex.TermRanges;
+import io.lynse.engine.fieldindex.TermType;
+import io.lynse.engine.filter.Expression.And;
+import io.lynse.engine.filter.Expression.Between;
+import io.lynse.engine.filter.Expression.Compare;
+import io.lynse.engine.filter.Expression.Comparison;
+import io.lynse.engine.filter.Expression.Constant;
+import io.lynse.engine.filter.Expression.Contains;
+import io.lynse.engine.filter.Expression.Field;
+import io.lynse.engine.filter.Expression.InList;
+import io.lynse.engine.filter.Expression.IsNull;
+import io.lynse.engine.filter.Expression.Not;
+import io.lynse.engine.filter.Expression.NumericString;
+import io.lynse.engine.filter.Expression.Or;
+import io.lynse.engine.filter.IndexPlan.Difference;
+import io.lynse.engine.filter.IndexPlan.Intersection;
+import io.lynse.engine.filter.IndexPlan.TermLookup;
+import io.lynse.engine.filter.IndexPlan.Unindexed;
+import io.lynse.engine.filter.IndexPlan.Union;
+
+import org.apache.lucene.util.UnicodeUtil;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Translates a condition into an {@link IndexPlan}, with the semantics of {@link Evaluator}.
+ *
+ * <p>In three-valued logic, the rows where a condition is false are not the complement of the rows
+ * where it is true. Each method therefore plans the rows for which its expression has the {@code
+ * wanted} result, and NOT only inverts that argument.
+ */
+final class IndexPlanner {
+
+    private static final IndexPlan UNINDEXED = new Unindexed();
+    private static final List<TermType> SCALARS =
+            List.of(TermType.BOOLEAN, TermType.NUMBER, TermType.STRING);
+
+    /** Provides the indexes of one segment. */
+    interface IndexSource {
+        /** Returns the index of a {@link Field}, or null if it has none. */
+        @Nullable FieldIndex indexOf(int field);
+    }
+
+    private final IndexSource indexes;
+
+    private IndexPlanner(IndexSource indexes) {
+        this.indexes = indexes;
+    }
+
+    /** Plans a condition. Only fields whose index would be used are requested from the source. */
+    static IndexPlan plan(Expression condition, IndexSource indexes) {
+        return new IndexPlanner(indexes).plan(condition, true);
+    }
+
+    private IndexPlan plan(Expression expression, boolean wanted) {
+        return switch (expression) {
+            case Not(Expression condition) -> plan(condition, !wanted);
+            case And(List<Expression> conditions) -> combine(conditions, wanted, wanted);
+            case Or(List<Expression> conditions) -> combine(conditions, wanted, !wanted);
+            case Between(Field field, Expression low, Expression high) ->
+                    combine(
+                            List.of(
+                                    new Compare(field, Comparison.GREATER_OR_EQUAL, low),
+                                    new Compare(field, Comparison.LESS_OR_EQUAL, high)),
+                            wanted,
+                            wanted);
+            case Compare(Field field, Comparison operator, Expression other)
+                    when isLiteral(other) ->
+                    withIndex(field, index -> compare(index, operator, other, wanted));
+            case Compare(Expression other, Comparison operator, Field field)
+                    when isLiteral(other) ->
+                    withIndex(field, index -> compare(index, mirrored(operator), other, wanted));
+            case InList list
+                    when list.value() instanceof Field field
+                            && list.options().stream().allMatch(IndexPlanner::isEncodable) ->
+                    withIndex(field, index -> inList(index, list, wanted));
+            case Contains(Field field, Expression element) when isLiteral(element) ->
+                    withIndex(field, index -> contains(index, valueOf(element), wanted));
+            case IsNull(Field field) ->
+                    withIndex(
+                            field,
+                            index ->
+                                    exact(
+                                            index,
+                                            wanted ? index.all(TermType.NULL) : index.notNull()));
+            case Field field ->
+                    withIndex(
+                            field, index -> exact(index, index.equalTo(TermType.BOOLEAN, wanted)));
+            default -> UNINDEXED;
+        };
+    }
+
+    private IndexPlan withIndex(Field field, Function<FieldIndex, IndexPlan> planner) {
+        FieldIndex index = indexes.indexOf(field.index());
+        return index == null ? UNINDEXED : planner.apply(index);
+    }
+
+    /**
+     * Combines conditions. Lookups in the same index become one lookup, so a narrow range never
+     * reads the rows of its two open-ended halves.
+     */
+    private IndexPlan combine(List<Expression> conditions, boolean wanted, boolean intersect) {
+        var plans = new ArrayList<IndexPlan>();
+        var lookups = new LinkedHashMap<FieldIndex, TermLookup>();
+        for (Expression condition : conditions) {
+            IndexPlan plan = plan(condition, wanted);
+            if (plan instanceof TermLookup lookup && !lookup.ofElements()) {
+                lookups.merge(lookup.index(), lookup, (a, b) -> merge(a, b, intersect));
+            } else {
+                plans.add(plan);
+            }
+        }
+        plans.addAll(lookups.values());
+        if (plans.size() == 1) return plans.getFirst();
+        return intersect ? new Intersection(plans) : new Union(plans);
+    }
+
+    private static TermLookup merge(TermLookup a, TermLookup b, boolean intersect) {
+        return new TermLookup(
+                a.index(),
+                intersect ? a.certain().and(b.certain()) : a.certain().or(b.certain()),
+                intersect ? a.possible().and(b.possible()) : a.possible().or(b.possible()),
+                false);
+    }
+
+    private static IndexPlan compare(
+            FieldIndex index, Comparison operator, Expression literal, boolean wanted) {
+        TermRanges certain = TermRanges.NONE;
+        TermRanges ambiguous = TermRanges.NONE;
+        for (TermType type : SCALARS) {
+            Object value =
+                    type == TermType.NUMBER && literal instanceof NumericString(_, Number number)
+                            ? number
+                            : valueOf(literal);
+            if (value == null) break;
+            if (TermType.of(value) != type) {
+                // Values of different types are unequal, and any other comparison gives null.
+                if (operator == (wanted ? Comparison.NOT_EQUAL : Comparison.EQUAL)) {
+                    certain = certain.or(index.all(type));
+                }
+                continue;
+            }
+            if (operator.holds(-1) == wanted) certain = certain.or(index.below(type, value));
+            if (operator.holds(1) == wanted) certain = certain.or(index.above(type, value));
+            if (TermType.isAmbiguous(value)) {
+                ambiguous = ambiguous.or(index.equalTo(type, value));
+            } else if (operator.holds(0) == wanted) {
+                certain = certain.or(index.equalTo(type, value));
+            }
+        }
+        return new TermLookup(index, certain, certain.or(ambiguous), false);
+    }
+
+    private static IndexPlan inList(FieldIndex index, InList list, boolean wanted) {
+        if (!wanted && list.containsNull()) return exact(index, TermRanges.NONE);
+        var certainTerms = new ArrayList<TermRanges>();
+        var ambiguousTerms = new ArrayList<TermRanges>();
+        for (Object option : list.options()) {
+            TermRanges term = index.equalTo(TermType.of(option), option);
+            if (term.isEmpty()) continue;
+            (TermType.isAmbiguous(option) ? ambiguousTerms : certainTerms).add(term);
+        }
+        TermRanges certain = TermRanges.unionOf(certainTerms);
+        TermRanges possible = certain.or(TermRanges.unionOf(ambiguousTerms));
+        if (wanted) return new TermLookup(index, certain, possible, false);
+        TermRanges scalars = TermRanges.unionOf(SCALARS.stream().map(index::all).toList());
+        return new TermLookup(index, scalars.andNot(possible), scalars.andNot(certain), false);
+    }
+
+    private static IndexPlan contains(FieldIndex index, @Nullable Object element, boolean wanted) {
+        TermType type = TermType.ofElement(element);
+        if (element == null || type == null) return exact(index, TermRanges.NONE);
+        TermRanges term = index.equalTo(type, element);
+        var containing =
+                new TermLookup(
+                        index, TermType.isAmbiguous(element) ? TermRanges.NONE : term, term, true);
+        return wanted
+                ? containing
+                : new Difference(exact(index, index.all(TermType.ARRAY)), containing);
+    }
+
+    private static IndexPlan exact(FieldIndex index, TermRanges terms) {
+        return new TermLookup(index, terms, terms, false);
+    }
+
+    private static boolean isLiteral(Expression expression) {
+        return expression instanceof NumericString
+                || (expression instanceof Constant(Object value) && isEncodable(value));
+    }
+
+    /** Returns false for a string with an unpaired surrogate, which UTF-8 cannot represent. */
+    private static boolean isEncodable(@Nullable Object value) {
+        return !(value instanceof String text) || UnicodeUtil.validUTF16String(text);
+    }
+
+    private static @Nullable Object valueOf(Expression literal) {
+        return literal instanceof NumericString(String text, _)
+                ? text
+                : ((Constant) literal).value();
+    }
+
+    /** Returns the operator that gives the same result when the operands are swapped. */
+    private static Comparison mirrored(Comparison operator) {
+        return switch (operator) {
+            case EQUAL, NOT_EQUAL -> operator;
+            case LESS -> Comparison.GREATER;
+            case LESS_OR_EQUAL -> Comparison.GREATER_OR_EQUAL;
+            case GREATER -> Comparison.LESS;
+            case GREATER_OR_EQUAL -> Comparison.LESS_OR_EQUAL;
+        };
+    }
+}

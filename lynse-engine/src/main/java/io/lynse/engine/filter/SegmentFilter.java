@@ -1,0 +1,105 @@
+package io.lynse.engine.filter;
+
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.fieldindex.FieldIndex;
+import io.lynse.engine.fieldindex.FieldIndexKey;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.model.Deadline;
+
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.BitSetIterator;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+
+/**
+ * Applies one filter to one segment: the field indexes give candidates, and the evaluator decides
+ * the candidates that the indexes cannot. Without indexes, this is a scan. Not thread-safe.
+ */
+final class SegmentFilter {
+
+    /** Each build reads all rows, so this limits the cost of a filter with many fields. */
+    private static final int BUILDS_MAX = 4;
+
+    /** A missing index is built only if more than 1/16 of the rows are still candidates. */
+    private static final int BUILD_DIVISOR = 16;
+
+    /** A filter is selective if at most 1/256 of the rows are candidates. */
+    private static final int SELECTIVE_DIVISOR = 256;
+
+    /** The cache charges a fixed size for a key, so it must not receive long paths. */
+    private static final int PATH_CHARS_MAX = 128;
+
+    private final Filter filter;
+    private final SegmentView segment;
+    private final SegmentIndexCache cache;
+    private final Deadline deadline;
+    private final DeadlineChecker deadlineChecker;
+    private final Map<Integer, FieldIndex> indexes = new HashMap<>();
+    private final SequencedSet<Integer> missing = new LinkedHashSet<>();
+    private IndexPlan plan;
+
+    /** Plans the filter with the indexes that are ready. */
+    SegmentFilter(Filter filter, SegmentView segment, SegmentIndexCache cache, Deadline deadline) {
+        this.filter = filter;
+        this.segment = segment;
+        this.cache = cache;
+        this.deadline = deadline;
+        deadlineChecker = new DeadlineChecker(deadline);
+        deadlineChecker.spend(1);
+        plan = IndexPlanner.plan(filter.condition(), this::readyIndex);
+    }
+
+    /** Returns whether there are so few candidates that the result is not worth caching. */
+    boolean isSelective() {
+        return plan.rowsMax() <= segment.size() / SELECTIVE_DIVISOR;
+    }
+
+    /** Returns the matching rows, including obsolete ones. */
+    FixedBitSet matches() throws IOException {
+        buildMissingIndexes();
+        IndexPlan.RowBounds bounds = plan.run(segment.size(), deadlineChecker);
+        FixedBitSet matches = bounds.certain();
+        FixedBitSet undecided = bounds.possible();
+        undecided.andNot(matches);
+        if (undecided.scanIsEmpty()) return matches;
+
+        Filter.Matcher matcher = filter.matcher(deadline);
+        PartRows rows = segment.rows();
+        var candidates = new BitSetIterator(undecided, 0);
+        for (int row = candidates.nextDoc();
+                row != DocIdSetIterator.NO_MORE_DOCS;
+                row = candidates.nextDoc()) {
+            if (matcher.matches(rows.fields(row), 0)) matches.set(row);
+        }
+        return matches;
+    }
+
+    private void buildMissingIndexes() {
+        for (int field : missing.stream().limit(BUILDS_MAX).toList()) {
+            if (plan.rowsMax() <= segment.size() / BUILD_DIVISOR) return;
+            FieldIndex built = cache.getOrBuild(segment, key(field), deadline);
+            if (built == null) continue;
+            indexes.put(field, built);
+            plan = IndexPlanner.plan(filter.condition(), indexes::get);
+        }
+    }
+
+    private @Nullable FieldIndex readyIndex(int field) {
+        FieldIndex index = indexes.computeIfAbsent(field, _ -> cache.find(segment, key(field)));
+        if (index == null && filter.paths().get(field).dottedName().length() <= PATH_CHARS_MAX) {
+            missing.add(field);
+        }
+        return index;
+    }
+
+    private FieldIndexKey key(int field) {
+        return new FieldIndexKey(filter.paths().get(field));
+    }
+}
