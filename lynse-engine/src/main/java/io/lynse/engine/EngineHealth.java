@@ -138,7 +138,9 @@ public final class EngineHealth {
         return resources.segmentIndexes.bytes();
     }
 
-    /** Returns the number of segment indexes that the process has yet to build in the background. */
+    /**
+     * Returns the number of segment indexes that the process has yet to build in the background.
+     */
     public int pendingSegmentIndexes() {
         return resources.segmentIndexes.pending();
     }

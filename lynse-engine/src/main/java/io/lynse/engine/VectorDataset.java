@@ -1,6 +1,6 @@
 package io.lynse.engine;
 
-import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
+import io.lynse.engine.blob.BlobCompanion;
 import io.lynse.engine.apply.CollectionUpdates;
 import io.lynse.engine.apply.VectorOperation;
 import io.lynse.engine.catalog.CatalogImage;
@@ -9,6 +9,7 @@ import io.lynse.engine.checksum.RetainedViews;
 import io.lynse.engine.checksum.RowChecksums;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
+import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.index.hnsw.IndexScheduler;
@@ -76,10 +77,12 @@ final class VectorDataset implements Dataset {
                         new ViewRunner(updates::catalog, collections, resources),
                         collections,
                         resources);
-        fieldIndexer = new BackgroundFieldIndexer(
-                () -> collections.all().stream().map(Collection::id).toList(),
-                id -> collections.getForRead(id).view(),
-                resources.segmentIndexes, resources.fieldIndexChecks.newGroup());
+        fieldIndexer =
+                new BackgroundFieldIndexer(
+                        () -> collections.all().stream().map(Collection::id).filter(id -> !BlobCompanion.isCompanionId(id)).toList(),
+                        id -> collections.getForRead(id).view(),
+                        resources.segmentIndexes,
+                        resources.fieldIndexChecks.newGroup());
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 

@@ -21,7 +21,6 @@ import io.lynse.engine.filter.IndexPlan.TermLookup;
 import io.lynse.engine.filter.IndexPlan.Unindexed;
 import io.lynse.engine.filter.IndexPlan.Union;
 
-import org.apache.lucene.util.UnicodeUtil;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -77,9 +76,7 @@ final class IndexPlanner {
             case Compare(Expression other, Comparison operator, Field field)
                     when isLiteral(other) ->
                     withIndex(field, index -> compare(index, mirrored(operator), other, wanted));
-            case InList list
-                    when list.value() instanceof Field field
-                            && list.options().stream().allMatch(IndexPlanner::isEncodable) ->
+            case InList list when list.value() instanceof Field field ->
                     withIndex(field, index -> inList(index, list, wanted));
             case Contains(Field field, Expression element) when isLiteral(element) ->
                     withIndex(field, index -> contains(index, valueOf(element), wanted));
@@ -191,13 +188,7 @@ final class IndexPlanner {
     }
 
     private static boolean isLiteral(Expression expression) {
-        return expression instanceof NumericString
-                || (expression instanceof Constant(Object value) && isEncodable(value));
-    }
-
-    /** Returns false for a string with an unpaired surrogate, which UTF-8 cannot represent. */
-    private static boolean isEncodable(@Nullable Object value) {
-        return !(value instanceof String text) || UnicodeUtil.validUTF16String(text);
+        return expression instanceof NumericString || expression instanceof Constant;
     }
 
     private static @Nullable Object valueOf(Expression literal) {

@@ -89,6 +89,9 @@ class FilterTest {
                     arguments("kind CONTAINS 'alpha'", List.of()),
                     arguments("tags = 'red' OR tags <> 'red' OR nested = 1", List.of()),
                     arguments("\"odd name\" = 'x y'", List.of(2)),
+                    arguments("nested.n = 1 AND \"nested\".\"n\" = 1", List.of(3)),
+                    arguments("\"nested.n\" = 1 OR nested.n.end = 1 OR tags.n = 1", List.of()),
+                    arguments("nested.n IS NULL", List.of(0, 1, 2, 4, 5)),
                     arguments("group = 0", List.of(2)),
                     arguments(
                             "kind LIKE '%a%a' AND kind NOT LIKE '%b%' AND kind LIKE '%%a_pha' OR"
@@ -147,6 +150,7 @@ class FilterTest {
                     arguments("", "at character 1: "),
                     arguments("  ", "at character 3: "),
                     arguments("n =", "at character 4: "),
+                    arguments("nested. = 1", "at character 9: "),
                     arguments("n == 1", "at character 4: "),
                     arguments("n = 1; DROP TABLE x", "at character 6: "),
                     arguments("n = 1\n kind = 2", "at character 8: "),
@@ -204,6 +208,13 @@ class FilterTest {
                                                             .contains(reason)
                                                             .hasSizeLessThan(300);
                                                 }));
+    }
+
+    @Test
+    void topLevelFieldWithDotTakesPrecedenceOverNestedKey() {
+        byte[] row = Fields.of(Map.of("a.b", 1, "a", Map.of("b", 2))).encoded();
+        assertThat(Filter.of(new Condition("a.b = 1 AND \"a.b\" = 1")).rowPredicate().test(row))
+                .isTrue();
     }
 
     /** Evaluating the value once per bound would double the time at each nesting level. */

@@ -1,0 +1,163 @@
+package io.lynse.engine.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.engine.ScratchRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.model.Deadline;
+import io.lynse.model.field.Fields;
+
+import org.apache.lucene.util.Accountable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+class SegmentIndexCacheTest {
+
+    private static final Deadline DEADLINE = Deadline.after(Duration.ofHours(1));
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicInteger builds = new AtomicInteger();
+    private final SegmentIndexCache cache = new SegmentIndexCache(100_000, nanos::get);
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> proceed = new CompletableFuture<>();
+    private ScratchRows rows;
+    private ReadView view;
+    private SegmentView segment;
+    private boolean segmentOpen = true;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        rows = new ScratchRows(directory);
+        rows.upsert(0, List.of(Fields.EMPTY), 1);
+        rows.flush();
+        view = rows.view();
+        segment = view.segments().getFirst();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        proceed.complete(true);
+        cache.close();
+        if (segmentOpen) closeSegment();
+    }
+
+    @Test
+    void callersWaitForOneBuildUntilTheirDeadline() {
+        SegmentIndexKey<Accountable> key = paused();
+        cache.buildInBackground(segment, key);
+        started.join();
+        var clockReads = new AtomicLong();
+        var soon = new Deadline(2, clockReads::incrementAndGet);
+        assertThatThrownBy(() -> cache.getOrBuild(segment, key, soon))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        timeout ->
+                                assertThat(timeout.error())
+                                        .isInstanceOf(LynseError.DeadlineExceeded.class));
+        var waiter = CompletableFuture.supplyAsync(() -> cache.getOrBuild(segment, key, DEADLINE));
+        proceed.complete(true);
+        assertThat(waiter.join()).isNotNull().isSameAs(cache.getOrBuild(segment, key, DEADLINE));
+        assertThat(builds).hasValue(1);
+    }
+
+    @Test
+    void evictsOnlyIdleIndexesInLeastRecentlyUsedOrder() {
+        SegmentIndexKey<Accountable> first = sized(40_000);
+        SegmentIndexKey<Accountable> second = sized(40_000);
+        SegmentIndexKey<Accountable> third = sized(40_000);
+        for (int round = 0; round < 3; round++) {
+            assertThat(cache.getOrBuild(segment, second, DEADLINE)).isNotNull();
+            nanos.incrementAndGet();
+            assertThat(cache.getOrBuild(segment, first, DEADLINE)).isNotNull();
+            assertThat(cache.getOrBuild(segment, third, DEADLINE)).isNull();
+        }
+        assertThat(builds).hasValue(3);
+
+        nanos.addAndGet(SegmentIndexCache.IDLE_MIN.toNanos());
+        assertThat(cache.getOrBuild(segment, third, DEADLINE)).isNotNull();
+        assertThat(cache.find(segment, first)).isNotNull();
+        assertThat(cache.find(segment, second)).isNull();
+    }
+
+    @Test
+    void backgroundBuildsYieldToRequestedOnes() {
+        SegmentIndexKey<Accountable> unused = sized(40_000);
+        SegmentIndexKey<Accountable> large = sized(70_000);
+        cache.buildInBackground(segment, unused);
+        cache.buildInBackground(segment, large);
+        awaitBackground();
+        assertThat(cache.find(segment, large)).isNull();
+        assertThat(cache.getOrBuild(segment, large, DEADLINE)).isNotNull();
+        assertThat(cache.find(segment, unused)).isNull();
+    }
+
+    @Test
+    void failedBuildReleasesItsMemoryAndIsNotRepeatedAtOnce() {
+        SegmentIndexKey<Accountable> failing =
+                (_, memory) -> {
+                    builds.incrementAndGet();
+                    memory.reserve(50_000);
+                    throw new IOException("expected by the test");
+                };
+        assertThat(cache.getOrBuild(segment, failing, DEADLINE)).isNull();
+        assertThat(cache.getOrBuild(segment, failing, DEADLINE)).isNull();
+        assertThat(builds).hasValue(1);
+        assertThat(cache.bytes()).isEqualTo(SegmentIndexCache.ENTRY_BYTES);
+    }
+
+    @Test
+    void closingSegmentDuringBuildFreesAllItsEntries() throws IOException {
+        assertThat(cache.getOrBuild(segment, sized(1_000), DEADLINE)).isNotNull();
+        cache.buildInBackground(segment, paused());
+        started.join();
+        closeSegment();
+        proceed.complete(true);
+        awaitBackground();
+        assertThat(cache.bytes()).isZero();
+    }
+
+    private SegmentIndexKey<Accountable> sized(long bytes) {
+        return (_, memory) -> {
+            builds.incrementAndGet();
+            memory.reserve(bytes);
+            return () -> bytes;
+        };
+    }
+
+    private SegmentIndexKey<Accountable> paused() {
+        return (indexed, _) -> {
+            builds.incrementAndGet();
+            started.complete(true);
+            proceed.join();
+            long bytes = indexed.rows().fields(0).length;
+            return () -> bytes;
+        };
+    }
+
+    private void awaitBackground() {
+        await().pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> cache.pending() == 0);
+    }
+
+    private void closeSegment() throws IOException {
+        segmentOpen = false;
+        view.close();
+        rows.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.engine.cache;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.lynse.engine.fieldindex;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,265 @@
+package io.lynse.engine.filter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.engine.ScratchRows;
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.fieldindex.FieldIndexKey;
+import io.lynse.engine.memtable.PartRows;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.row.RowKey;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.Ids;
+import io.lynse.model.RowId;
+import io.lynse.model.field.Fields;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Filters select the same rows with field indexes as with the evaluator alone. Reproduce a failure
+ * with {@code -Dlynse.seed=N}. {@code -Dlynse.engine.seeds=N} sets the number of seeds.
+ */
+class FieldIndexPropertyTest {
+
+    private static final Deadline DEADLINE = Deadline.after(Duration.ofHours(1));
+
+    // Includes values that share an index term: large integers, and strings with a long prefix.
+    private static final List<Object> SCALARS =
+            List.of(
+                    true,
+                    false,
+                    0L,
+                    -0.0,
+                    1L,
+                    1.0,
+                    2.5,
+                    -3L,
+                    5L,
+                    1e300,
+                    (1L << 53) - 1,
+                    1L << 53,
+                    (1L << 53) + 1,
+                    0x1p53,
+                    -(1L << 53),
+                    -(1L << 53) - 1,
+                    Long.MAX_VALUE,
+                    Long.MIN_VALUE,
+                    new BigInteger("18446744073709551615"),
+                    0x1p64,
+                    "",
+                    "a",
+                    "ab",
+                    "b",
+                    "5",
+                    "1.0",
+                    "9007199254740993",
+                    "é",
+                    "！",
+                    "😀",
+                    "?",
+                    "a\0",
+                    "x".repeat(63),
+                    "x".repeat(64),
+                    "x".repeat(64) + "a",
+                    "x".repeat(64) + "b",
+                    "x".repeat(63) + "😀",
+                    "x".repeat(63) + "😁",
+                    "x".repeat(64) + "😀");
+    private static final List<String> FIELDS =
+            List.of("a", "b", "dense", "rare", "m", "m.k", "\"m\".\"k\"", "\"m.k\"", "m.n.k", "no");
+    private static final List<String> OPERATORS = List.of("=", "<>", "<", "<=", ">", ">=");
+
+    @TempDir Path directory;
+
+    private Random random = new Random(0);
+
+    static LongStream seeds() {
+        Long given = Long.getLong("lynse.seed");
+        return given != null
+                ? LongStream.of(given)
+                : LongStream.range(0, Integer.getInteger("lynse.engine.seeds", 2));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void indexesAgreeWithEvaluator(long seed) throws IOException {
+        random = new Random(seed);
+        var model = new HashMap<RowId, Fields>();
+        // With an odd seed, only some of the indexes fit.
+        try (var indexes = new SegmentIndexCache(seed % 2 == 0 ? 64 << 20 : 80 << 10);
+                var rows = new ScratchRows(directory)) {
+            var filters = new FilterCache(indexes);
+            for (int step = 0; step < 5; step++) {
+                int first = random.nextInt(400);
+                List<Fields> fields = Stream.generate(this::fields).limit(300).toList();
+                rows.upsert(first, fields, step + 1);
+                for (int i = 0; i < 300; i++) model.put(RowId.of(first + i), fields.get(i));
+                Ids deleted = Ids.range(first + random.nextInt(280), 20);
+                rows.setTombstones(deleted, true);
+                if (step <= 2) {
+                    rows.compact();
+                    deleted.toList().forEach(model::remove);
+                }
+                if (step != 3) rows.flush();
+                try (ReadView view = rows.view()) {
+                    for (int i = 0; i < 80; i++) compare(filters, view, model, condition(3));
+                    assertThat(indexes.bytes()).isPositive();
+                }
+            }
+        }
+    }
+
+    @Test
+    void selectiveFiltersLeaveOnlyTheirMatchesAsCandidates() throws IOException {
+        try (var indexes = new SegmentIndexCache(64 << 20);
+                var rows = new ScratchRows(directory)) {
+            rows.upsert(
+                    0,
+                    IntStream.range(0, 1_000)
+                            .mapToObj(
+                                    n -> Map.of("n", n, "m", Map.of("k", "v" + n), "t", List.of(n)))
+                            .map(Fields::of)
+                            .toList(),
+                    1);
+            rows.flush();
+            try (ReadView view = rows.view()) {
+                SegmentView segment = view.segments().getFirst();
+                for (String where :
+                        List.of(
+                                "n IN (17, 18, -1)",
+                                "n BETWEEN 500 AND 501",
+                                "NOT (n < 500 OR 501 < n)",
+                                "m.k = 'v1' OR t CONTAINS 2",
+                                "n < 2 AND m.k LIKE 'v%'")) {
+                    Filter filter = Filter.of(new Condition(where));
+                    IndexPlan plan =
+                            IndexPlanner.plan(
+                                    filter.condition(),
+                                    field -> {
+                                        var key = new FieldIndexKey(filter.paths().get(field));
+                                        return indexes.getOrBuild(segment, key, DEADLINE);
+                                    });
+                    assertThat(plan.rowsMax()).as(where).isEqualTo(2);
+                    assertThat(new SegmentFilter(filter, segment, indexes, DEADLINE).isSelective())
+                            .isTrue();
+                }
+            }
+        }
+    }
+
+    private static void compare(
+            FilterCache filters, ReadView view, Map<RowId, Fields> model, String where)
+            throws IOException {
+        var condition = new Condition(where);
+        FilteredRows selected = filters.select(view, condition, DEADLINE);
+        var actual = new ArrayList<RowId>();
+        for (int p = 0; p < view.parts().size(); p++) {
+            ViewPart part = view.parts().get(p);
+            PartRows rows = part.rows();
+            for (int row = 0; row < part.size(); row++) {
+                if (Objects.requireNonNull(selected.selected(p)).get(row) && part.isStored(row)) {
+                    actual.add(RowKey.id(rows.key(row)));
+                }
+            }
+        }
+        actual.sort(RowId.ORDER);
+        Predicate<byte[]> evaluator = Filter.of(condition).rowPredicate();
+        assertThat(actual)
+                .as("%s", where)
+                .isEqualTo(
+model.entrySet().stream().filter(row -> evaluator.test(row.getValue().encoded())).map(Map.Entry::getKey)
+                                .sorted(RowId.ORDER)
+                                .toList());
+    }
+
+    private Fields fields() {
+        var fields = new HashMap<String, @Nullable Object>();
+        fields.put("a", value());
+        fields.put("dense", pick(SCALARS));
+        if (random.nextBoolean()) fields.put("b", value());
+        if (random.nextInt(100) == 0) fields.put("rare", value());
+        if (random.nextInt(5) == 0) fields.put("m.k", value());
+        var nested = new HashMap<String, @Nullable Object>();
+        nested.put("k", value());
+        nested.put("n", value());
+        fields.put("m", random.nextInt(4) == 0 ? value() : nested);
+        return Fields.of(fields);
+    }
+
+    private @Nullable Object value() {
+        return switch (random.nextInt(10)) {
+            case 0 -> null;
+            case 1 -> Map.of("k", pick(SCALARS));
+            case 2, 3, 4 -> {
+                var elements = new ArrayList<@Nullable Object>();
+                for (int left = random.nextInt(4); left > 0; left--) elements.add(value());
+                yield elements;
+            }
+            default -> pick(SCALARS);
+        };
+    }
+
+    private String condition(int depth) {
+        return switch (depth == 0 ? 0 : random.nextInt(5)) {
+            case 0, 1 -> predicate(pick(FIELDS));
+            case 2 -> "NOT (" + condition(depth - 1) + ")";
+            default -> {
+                String operator = random.nextBoolean() ? " AND " : " OR ";
+                String field = pick(FIELDS);
+                yield random.nextBoolean()
+                        ? "(" + predicate(field) + operator + predicate(field) + ")"
+                        : "(" + condition(depth - 1) + operator + condition(depth - 1) + ")";
+            }
+        };
+    }
+
+    private String predicate(String field) {
+        String not = random.nextBoolean() ? " NOT" : "";
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2 -> field + " " + pick(OPERATORS) + " " + literal();
+            case 3 -> literal() + " " + pick(OPERATORS) + " " + field;
+            case 4 -> field + not + " BETWEEN " + literal() + " AND " + literal();
+            case 5, 6 ->
+                    Stream.generate(this::literal)
+                            .limit(random.nextInt(6))
+                            .collect(Collectors.joining(", ", field + not + " IN (", ")"));
+            case 7, 8 -> not + " " + field + " CONTAINS " + literal();
+            case 9 -> field + " IS" + not + " NULL";
+            case 10 -> not + " " + field;
+            default -> field + pick(List.of(" LIKE 'x%'", " + 1 > 2", " = dense"));
+        };
+    }
+
+    private String literal() {
+        if (random.nextInt(15) == 0) return pick(List.of("null", "3", "'c'"));
+        Object value = pick(SCALARS);
+        return value instanceof String ? "'" + value + "'" : value.toString();
+    }
+
+    private <T> T pick(List<T> options) {
+        return options.get(random.nextInt(options.size()));
+    }
+}
