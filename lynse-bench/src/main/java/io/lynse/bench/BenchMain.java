@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
         description = "Runs benchmarks on this machine.",
         subcommands = {
             EngineBench.class,
+            FiltersBenchCommand.class,
             LogsBenchCommand.class,
             TextBench.class,
             HelpCommand.class

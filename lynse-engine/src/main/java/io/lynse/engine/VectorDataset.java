@@ -1,8 +1,8 @@
 package io.lynse.engine;
 
-import io.lynse.engine.blob.BlobCompanion;
 import io.lynse.engine.apply.CollectionUpdates;
 import io.lynse.engine.apply.VectorOperation;
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.checksum.RetainedViews;
@@ -79,7 +79,11 @@ final class VectorDataset implements Dataset {
                         resources);
         fieldIndexer =
                 new BackgroundFieldIndexer(
-                        () -> collections.all().stream().map(Collection::id).filter(id -> !BlobCompanion.isCompanionId(id)).toList(),
+                        () ->
+                                collections.all().stream()
+                                        .map(Collection::id)
+                                        .filter(id -> !BlobCompanion.isCompanionId(id))
+                                        .toList(),
                         id -> collections.getForRead(id).view(),
                         resources.segmentIndexes,
                         resources.fieldIndexChecks.newGroup());

@@ -190,7 +190,9 @@ class FieldIndexPropertyTest {
         assertThat(actual)
                 .as("%s", where)
                 .isEqualTo(
-model.entrySet().stream().filter(row -> evaluator.test(row.getValue().encoded())).map(Map.Entry::getKey)
+                        model.entrySet().stream()
+                                .filter(row -> evaluator.test(row.getValue().encoded()))
+                                .map(Map.Entry::getKey)
                                 .sorted(RowId.ORDER)
                                 .toList());
     }

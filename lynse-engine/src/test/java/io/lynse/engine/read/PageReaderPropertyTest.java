@@ -63,7 +63,7 @@ class PageReaderPropertyTest {
                     RowId id = RowId.of(first + i);
                     positions.putIfAbsent(id, new RowCursor(new OrderStamp(clock, i), id));
                     int value = random.nextInt(10);
- values.put(id, value);
+                    values.put(id, value);
                     fields.add(Fields.of(Map.of("n", value)));
                 }
                 rows.upsert(first, fields, clock);
