@@ -7,6 +7,9 @@ import io.lynse.http.backend.CatalogOperations;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +21,8 @@ import java.util.function.Supplier;
  * anything. If it fails later, it drops what it has created.
  */
 final class SnapshotService {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotService.class);
+
     private final Backend backend;
     private final CatalogOperations catalog;
     private final BackendCalls calls;
@@ -221,6 +226,7 @@ final class SnapshotService {
                     "It is incomplete and could not be dropped, as the collection %s shows. Repeat the request with overwrite."
                             .formatted(marker.name());
         }
+        log.atWarn().addKeyValue("target", target).setCause(cause).log("restore or import failed");
         // Errors such as InvalidArgument and Unavailable promise that nothing was changed.
         if (!(cause instanceof LynseException failed)
                 || failed.error() instanceof LynseError.Internal) {

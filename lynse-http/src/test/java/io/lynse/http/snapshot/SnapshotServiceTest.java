@@ -322,6 +322,17 @@ class SnapshotServiceTest {
     }
 
     @Test
+    void refusesAFifthOperation() {
+        // Each snapshot starts another one, from a call that is not retried.
+        hooks.put("indexParameters", () -> service.snapshotCollection(SOURCE, snapshot("a")));
+        assertFails(
+                () -> service.snapshotCollection(SOURCE, snapshot("a")),
+                LynseError.Overloaded.class,
+                "already running");
+        assertThat(directory.resolve("root")).isEmptyDirectory();
+    }
+
+    @Test
     void compactionFailsTheSnapshotAndLeavesNoFiles() {
         hooks.put("readPage", () -> data.compact(SOURCE, DEADLINE));
         assertFails(
