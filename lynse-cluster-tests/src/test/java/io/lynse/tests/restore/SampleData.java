@@ -15,25 +15,50 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Writes vectors and log events through one server, and reads answers that a restore must keep. */
+/**
+ * Writes vectors, a blob and log events through one server, and reads answers that a restore must
+ * keep.
+ */
 record SampleData(Api api) {
     static final int ROWS = 300;
     static final int EVENTS = 500;
     private static final Map<String, Object> COLLECTION =
             Map.of("database_name", "db", "collection_name", "rows");
 
+    private static final String BLOB = "?database_name=db&collection_name=rows&key=notes";
+
     /** The answers that must not change. */
-    record Answers(long rows, String indexMode, JsonNode nearestIds, List<Long> events) {}
+    record Answers(
+            long rows,
+            String indexMode,
+            JsonNode nearestIds,
+            JsonNode imageIds,
+            String blob,
+            List<Long> events) {}
 
     void load() throws IOException {
         api.callWithRetry("/create_database", Map.of("database_name", "db"));
         api.callWithRetry("/required_collection", with(Map.of("dim", 4)));
         addRows(ROWS);
         api.call("/build_index", with(Map.of("index_mode", "HNSW-L2")));
+        api.callWithRetry("/create_vector_field", with(Map.of("field_name", "image", "dim", 1)));
+        api.call(
+                "/add_named_vectors",
+                with(
+                        Map.of(
+                                "field_name",
+                                "image",
+                                "ids",
+                                List.of(1, 2),
+                                "vectors",
+                                List.of(List.of(1), List.of(2)))));
+        api.postBinary("/write_blob" + BLOB, "a note".getBytes(StandardCharsets.UTF_8))
+                .orFail("write blob");
         events().send(0, EVENTS, null).orFail("ingest");
     }
 
@@ -91,10 +116,17 @@ record SampleData(Api api) {
         JsonNode hits =
                 api.call("/search", with(Map.of("vector", List.of(41.3, 6, 8, ROWS), "k", 5)));
         assertThat(hits.at("/items/ids")).as("%s", hits).hasSize(5);
+        JsonNode images =
+                api.call(
+                        "/search",
+                        with(Map.of("vector_field", "image", "vector", List.of(1), "k", 5)));
+        assertThat(images.at("/items/ids")).as("%s", images).hasSize(2);
         return new Answers(
                 rows(),
                 api.call("/index_mode", COLLECTION).path("index_mode").asString(),
                 hits.at("/items/ids"),
+                images.at("/items/ids"),
+                api.get("/read_blob" + BLOB).orFail("read blob").text(),
                 events().stored());
     }
 

@@ -1,0 +1,323 @@
+package io.lynse.shard.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineSettings;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.backend.Backend;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionName;
+import io.lynse.model.CollectionSpec;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import io.lynse.model.ElementType;
+import io.lynse.model.Hits;
+import io.lynse.model.HybridClock;
+import io.lynse.model.IdempotencyKey;
+import io.lynse.model.Ids;
+import io.lynse.model.Query;
+import io.lynse.model.ReadContext;
+import io.lynse.model.RowBatch;
+import io.lynse.model.Vectors;
+import io.lynse.model.WriteKind;
+import io.lynse.model.attachment.AttachmentBatch;
+import io.lynse.model.attachment.RowAttachments;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
+import io.lynse.model.blob.BlobRange;
+import io.lynse.model.field.FieldBlock;
+import io.lynse.model.field.Fields;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+import io.lynse.model.page.PageRequest;
+import io.lynse.model.page.RowCursor;
+import io.lynse.model.page.RowPage;
+import io.lynse.model.page.RowScope;
+import io.lynse.model.text.TextQuery;
+import io.lynse.shard.membership.NodeMembership;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tests text, attached vectors, pages and blobs on a standalone node with a real engine. */
+class StandaloneAttachmentsIT {
+
+    private static final CollectionName NAME = new CollectionName("docs", "articles");
+    private static final VectorField IMAGE =
+            new VectorField("image", 3, ElementType.FLOAT16, mode("FLAT-L2"), IndexParameters.NONE);
+    private static final Query.Options TOP = new Query.Options(10, false, 0);
+    private static final RowScope LIVE = new RowScope(null, RowScope.Tombstones.EXCLUDE);
+    private static final IdempotencyKey KEY = new IdempotencyKey("attach once");
+
+    @TempDir Path directory;
+
+    private final RequestMemory memory = RequestMemory.unbounded();
+    private final ReadContext reading = ReadContext.defaults();
+    private Engine engine;
+    private Backend backend;
+
+    @BeforeEach
+    void create() throws IOException {
+        open(CollectionLimits.NONE);
+        backend.catalog().createDatabase("docs", false, deadline());
+        createCollection();
+        add(1, "red fox");
+        add(2, "red red wine");
+        add(3, "blue whale");
+        backend.vectorFields().createVectorField(NAME, IMAGE, deadline());
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    @Test
+    void everyOperationSurvivesRestartsAndCheckpoints() throws IOException {
+        attach(images(Ids.of(1, 2), new float[] {1, 0, 0}, new float[] {5, 0, 0}), null);
+        attach(new AttachmentBatch.Sparse(Ids.of(2, 3), List.of(sparse(2), sparse(3))), null);
+        writeBlob("a", "alphabet");
+        writeBlob("b", "removed");
+        writeBlob("c", "kept");
+        assertThat(backend.blobs().deleteBlob(NAME, "b", deadline())).isTrue();
+        assertThat(backend.blobs().deleteBlob(NAME, "b", deadline())).isFalse();
+        add(4, "red herring");
+        assertThat(
+                        backend.filters()
+                                .deleteMatching(
+                                        NAME, Ids.of(1, 4), new Condition("n > 1"), deadline()))
+                .isEqualTo(1);
+
+        assertStoredData();
+        reopen(CollectionLimits.NONE);
+        assertStoredData();
+        engine.checkpoint();
+        reopen(CollectionLimits.NONE);
+        assertStoredData();
+    }
+
+    private void assertStoredData() {
+        assertThat(backend.vectorFields().listVectorFields(NAME)).containsExactly(IMAGE);
+        assertThat(searchImages(1, 0, 0).ids().toList()).isEqualTo(Ids.of(1, 2).toList());
+        assertThat(
+                        backend.vectorFields()
+                                .searchSparse(NAME, sparse(2), TOP, memory, reading, deadline())
+                                .scores())
+                .containsExactly(6, 4);
+        var red = new TextQuery("red", List.of(), 10, false, null);
+        assertThat(backend.text().searchText(NAME, red, memory, reading, deadline()).ids().toList())
+                .isEqualTo(Ids.of(2, 1).toList());
+        assertThat(backend.filters().count(NAME, LIVE, memory, reading, deadline())).isEqualTo(3);
+
+        RowPage first = page(null);
+        assertThat(first.rows().ids().toList()).isEqualTo(Ids.of(1, 2).toList());
+        assertThat(first.attachments().getLast().named().get("image")).containsExactly(5, 0, 0);
+        RowPage last = page(first.next());
+        assertThat(last.attachments())
+                .extracting(RowAttachments::sparse)
+                .containsExactly(sparse(3));
+        assertThat(last.next()).isNull();
+
+        assertThat(readBlob("a", new BlobRange(5, 2))).hasValue("be");
+        assertThat(readBlob("b", BlobRange.WHOLE)).isEmpty();
+        assertThat(backend.blobs().listBlobKeys(NAME, null, 10, reading, deadline()))
+                .containsExactly("a", "c");
+        assertThat(backend.catalog().listCollections("docs"))
+                .extracting(CollectionInfo::name)
+                .containsExactly(NAME);
+        assertThat(engine.largestCollectionId())
+                .isEqualTo(backend.catalog().describeCollection(NAME).id().value());
+    }
+
+    @Test
+    void indexOfFieldSetsItsMetric() throws IOException {
+        attach(images(Ids.of(1, 2), new float[] {1, 0, 0}, new float[] {5, 0, 0}), null);
+        backend.vectorFields()
+                .setVectorFieldIndex(
+                        NAME, "image", mode("FLAT-IP"), IndexParameters.NONE, deadline());
+        reopen(CollectionLimits.NONE);
+        assertThat(searchImages(1, 0, 0).scores()).containsExactly(5, 1);
+        assertInvalid(
+                "field_name",
+                () -> backend.vectorFields().createVectorField(NAME, IMAGE, deadline()));
+    }
+
+    @Test
+    void rejectsUnknownFieldAndWrongDimension() {
+        assertInvalid(
+                "vector_field",
+                () ->
+                        attach(
+                                new AttachmentBatch.Named(
+                                        Ids.of(1), "audio", Vectors.of(new float[3])),
+                                null));
+        assertInvalid(
+                "vector_field",
+                () ->
+                        backend.vectorFields()
+                                .setVectorFieldIndex(
+                                        NAME,
+                                        "audio",
+                                        mode("FLAT-IP"),
+                                        IndexParameters.NONE,
+                                        deadline()));
+        assertInvalid("vectors", () -> attach(images(Ids.of(1), new float[2]), null));
+        assertInvalid("vector", () -> searchImages(1, 0));
+    }
+
+    @Test
+    void attachWithKeyIsAppliedOnceAcrossRestart() throws IOException {
+        assertInvalid(
+                "vectors", () -> attach(images(Ids.of(1), new float[] {Float.NaN, 0, 0}), KEY));
+        AttachmentBatch batch = images(Ids.of(1), new float[] {1, 0, 0});
+        attach(batch, KEY);
+        engine.checkpoint();
+        reopen(CollectionLimits.NONE);
+
+        attach(batch, KEY);
+        assertInvalid("ids", () -> attach(batch, null));
+        assertThatThrownBy(() -> attach(images(Ids.of(1), new float[] {2, 0, 0}), KEY))
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown -> assertThat(thrown.error()).isEqualTo(new LynseError.KeyReused()));
+        assertThat(searchImages(1, 0, 0).scores()).containsExactly(0);
+    }
+
+    @Test
+    void byteLimitIncludesNamedFields() throws IOException {
+        int rowBytes = 2 * Float.BYTES + 3 * Short.BYTES;
+        AttachmentBatch batch = images(Ids.of(1), new float[3]);
+        reopen(new CollectionLimits(0, 3 * rowBytes));
+        attach(batch, KEY);
+        assertInvalid("vectors", () -> add(4, "one too many"));
+
+        reopen(new CollectionLimits(0, 3 * rowBytes - 1));
+        assertInvalid("vectors", () -> attach(images(Ids.of(2), new float[3]), null));
+        attach(batch, KEY);
+        assertThat(searchImages(0, 0, 0).size()).isEqualTo(1);
+    }
+
+    @Test
+    void droppedCollectionLosesItsFieldsAndBlobs() throws IOException {
+        writeBlob("a", "alphabet");
+        engine.checkpoint();
+        createCollection();
+        reopen(CollectionLimits.NONE);
+        assertThat(backend.vectorFields().listVectorFields(NAME)).isEmpty();
+        assertThat(readBlob("a", BlobRange.WHOLE)).isEmpty();
+    }
+
+    private void createCollection() {
+        backend.catalog()
+                .openCollection(
+                        NAME, new CollectionSpec(2, ElementType.FLOAT32, null), true, deadline());
+    }
+
+    private void add(long id, String text) {
+        var fields = FieldBlock.of(List.of(Fields.of(Map.of("n", id, "text", text))));
+        backend.writes()
+                .write(
+                        NAME,
+                        new RowBatch(
+                                WriteKind.ADD, Vectors.of(new float[] {1, 1}), Ids.of(id), fields),
+                        null,
+                        memory,
+                        deadline());
+    }
+
+    private void attach(AttachmentBatch batch, @Nullable IdempotencyKey key) {
+        backend.vectorFields().attach(NAME, batch, key, memory, deadline());
+    }
+
+    private Hits searchImages(float... vector) {
+        return backend.vectorFields()
+                .searchVectorField(
+                        NAME, "image", new Query(vector, TOP), memory, reading, deadline())
+                .hits();
+    }
+
+    private RowPage page(@Nullable RowCursor after) {
+        return backend.filters()
+                .readPage(
+                        NAME,
+                        new PageRequest(LIVE, after, 2, true, true, true),
+                        memory,
+                        reading,
+                        deadline());
+    }
+
+    private void writeBlob(String key, String content) {
+        backend.blobs().writeBlob(NAME, key, UTF_8.encode(content), memory, deadline());
+    }
+
+    private Optional<String> readBlob(String key, BlobRange range) {
+        return backend.blobs()
+                .readBlob(NAME, key, range, memory, reading, deadline())
+                .map(bytes -> UTF_8.decode(bytes).toString());
+    }
+
+    private void reopen(CollectionLimits limits) throws IOException {
+        engine.close();
+        open(limits);
+    }
+
+    private void open(CollectionLimits limits) throws IOException {
+        engine = Engine.open(EngineSettings.of(directory).withWarmUp(false));
+        var membership =
+                NodeMembership.open(
+                        engine.directory(), engine.nodeId(), engine.lastLsn().value() > 0);
+        backend =
+                EngineBackend.create(
+                        engine,
+                        membership,
+                        new HybridClock(System::currentTimeMillis),
+                        limits,
+                        () -> {});
+    }
+
+    private static AttachmentBatch images(Ids ids, float[]... vectors) {
+        return new AttachmentBatch.Named(ids, "image", Vectors.of(vectors));
+    }
+
+    private static SparseVector sparse(float value) {
+        return SparseVector.of(new long[] {7}, new float[] {value});
+    }
+
+    private static IndexMode mode(String text) {
+        return IndexMode.parse(text).orElseThrow();
+    }
+
+    private static Deadline deadline() {
+        return Deadline.after(Duration.ofMinutes(1));
+    }
+
+    private static void assertInvalid(String field, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        LynseException.class,
+                        thrown ->
+                                assertThat(thrown.error())
+                                        .isInstanceOfSatisfying(
+                                                LynseError.InvalidArgument.class,
+                                                invalid ->
+                                                        assertThat(invalid.field())
+                                                                .isEqualTo(field)));
+    }
+}
