@@ -47,13 +47,14 @@ final class FilterTrial {
         if (sorted.length == 0) return;
         var rowsPerSecond = new Samples();
         for (int round = 0; round <= rounds; round++) {
-            int other = round; // a new filter in each round, so that it is not cached
+            // A new filter in each round is not cached, and a function prevents use of the index.
+            var unindexed = new Condition("COALESCE(\"" + field + "\") <= " + (-1L - round));
             double seconds =
                     QueryLoad.seconds(
                             () ->
                                     engine.read(
                                             BenchNode.COLLECTION,
-                                            new RowSelection.Where(condition(-1L - other)),
+                                            new RowSelection.Where(unindexed),
                                             false,
                                             false));
             if (round > 0) rowsPerSecond.add(sorted.length / seconds);

@@ -1,5 +1,11 @@
 package io.lynse.engine.warmup;
 
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.filter.FilterCache;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
+import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 
 import io.lynse.engine.apply.EntryDecoder;
@@ -61,6 +67,7 @@ public final class StartupWarmUp implements AutoCloseable {
     private static final int DIMENSION = 64;
     private static final int FLUSH_ROWS = 2_000;
     private static final long MEMTABLE_BYTES = 32 << 20;
+    private static final long INDEX_BYTES = 1 << 20;
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
     private static final long POLL_MILLIS = 200;
     private static final long IDLE_POLL_MILLIS = 1_000;
@@ -167,7 +174,19 @@ public final class StartupWarmUp implements AutoCloseable {
                 collection.write(new Lsn(batch + 1L), roundTrip(request), batch + 1L);
             }
             collection.flush();
+            if (shouldContinue.getAsBoolean()) filter(collection);
             return BATCHES;
+        }
+    }
+
+    /** Loads the filter parser and the field index, which would delay the first filter. */
+    private static void filter(Collection collection) {
+        try (var indexes = new SegmentIndexCache(INDEX_BYTES);
+                ReadView view = collection.view()) {
+            new FilterCache(indexes)
+                    .select(view, new Condition("size = 1"), Deadline.after(WAIT_MAX));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
