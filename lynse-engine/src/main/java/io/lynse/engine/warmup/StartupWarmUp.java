@@ -1,20 +1,19 @@
 package io.lynse.engine.warmup;
 
-import io.lynse.engine.cache.SegmentIndexCache;
-import io.lynse.engine.filter.FilterCache;
-import io.lynse.engine.memtable.ReadView;
-import io.lynse.model.Condition;
-import io.lynse.model.Deadline;
-import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.apply.VectorOperation;
+import io.lynse.engine.cache.SegmentIndexCache;
 import io.lynse.engine.collection.Collection;
+import io.lynse.engine.filter.FilterCache;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushScheduler;
 import io.lynse.engine.flush.FlushThresholds;
+import io.lynse.engine.memtable.ReadView;
 import io.lynse.model.CollectionId;
+import io.lynse.model.Condition;
+import io.lynse.model.Deadline;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
@@ -31,6 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
