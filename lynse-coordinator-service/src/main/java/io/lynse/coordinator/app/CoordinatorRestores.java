@@ -1,6 +1,7 @@
 package io.lynse.coordinator.app;
 
 import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.lease.LeaseElector;
 import io.lynse.coordinator.metadata.MetadataAuthority;
@@ -27,9 +28,10 @@ class CoordinatorRestores {
             LeaseElector lease,
             ShardClients shards,
             ClusterHealth health,
+            FormatGate gate,
             PromotionStats promotions,
             ConfiguredStore store) {
-        return new RestoreService(authority, lease, shards, health, promotions, store);
+        return new RestoreService(authority, lease, shards, health, gate, promotions, store);
     }
 
     @Bean

@@ -2,6 +2,7 @@ package io.lynse.coordinator.restore;
 
 import io.lynse.coordinator.failover.PromotionCause;
 import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.NodeStatus;
 import io.lynse.coordinator.lease.LeaderCommands;
@@ -19,6 +20,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.CollectionImage;
 import io.lynse.metadata.Command;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.MemberImage;
@@ -26,6 +28,8 @@ import io.lynse.metadata.ShardGroupImage;
 import io.lynse.metadata.Topology;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.HostRole;
 import io.lynse.model.cluster.Lsn;
@@ -37,10 +41,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One attempt to restore a shard group: an empty member installs a checkpoint, and is then promoted
@@ -60,6 +66,7 @@ final class GroupRestore {
             LeaderCommands commands,
             ShardClients shards,
             ClusterHealth health,
+            FormatGate gate,
             PromotionStats promotions) {}
 
     private final RestoreContext context;
@@ -284,6 +291,7 @@ final class GroupRestore {
                                 callDeadline());
             }
         }
+        adoptVectorFields(image, catalog);
         update(RestorePhase.RESTORED, status.bytesDone(), status.bytesTotal(), "");
         log.atInfo()
                 .addKeyValue("action", "restore_group")
@@ -293,6 +301,39 @@ final class GroupRestore {
                 .addKeyValue("manifest", manifest.key())
                 .addKeyValue("complete_until", manifest.completeUntil())
                 .log("shard group restored");
+    }
+
+    /**
+     * The image of a backup can predate a field that the restored group has. The rows are usable
+     * without it, so a lasting failure does not fail the restore.
+     */
+    private void adoptVectorFields(ClusterImage image, GroupCatalog catalog) {
+        try {
+            for (Command command : missingVectorFields(image, catalog)) {
+                context.gate()
+                        .requireForCommands(FormatLevel.ATTACHMENTS, Set.of(id), callDeadline());
+                context.commands().propose(command, callDeadline());
+            }
+        } catch (LynseException failed) {
+            if (!stall.passed() && !(failed.error() instanceof LynseError.Conflict)) throw failed;
+            log.atWarn()
+                    .addKeyValue("group", id)
+                    .addKeyValue("reason", failed.getMessage())
+                    .log("restored vector fields are missing from the metadata; create them again");
+        }
+    }
+
+    /** Returns the commands that create the group's fields that the image lacks. */
+    static List<Command> missingVectorFields(ClusterImage image, GroupCatalog catalog) {
+        var commands = new ArrayList<Command>();
+        for (CollectionImage collection : image.collections().values()) {
+            for (VectorField field :
+                    catalog.vectorFields().getOrDefault(collection.id(), List.of())) {
+                if (collection.vectorField(field.name()).isEmpty())
+                    commands.add(new Command.CreateVectorField(collection.id(), field));
+            }
+        }
+        return commands;
     }
 
     private void update(RestorePhase phase, long bytesDone, long bytesTotal, String problem) {

@@ -1,6 +1,7 @@
 package io.lynse.coordinator.restore;
 
 import io.lynse.coordinator.failover.PromotionStats;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.GroupStatus;
 import io.lynse.coordinator.health.NodeStatus;
@@ -73,6 +74,7 @@ public final class RestoreService implements AutoCloseable {
             Leadership leadership,
             ShardClients shards,
             ClusterHealth health,
+            FormatGate gate,
             PromotionStats promotions,
             ConfiguredStore configured) {
         this.context =
@@ -81,6 +83,7 @@ public final class RestoreService implements AutoCloseable {
                         new LeaderCommands(authority, leadership),
                         shards,
                         health,
+                        gate,
                         promotions);
         this.leadership = leadership;
         this.store = configured.store().orElse(null);

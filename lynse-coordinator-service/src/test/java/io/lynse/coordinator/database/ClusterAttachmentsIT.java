@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.QuorumHealth;
+import io.lynse.coordinator.shardclient.NodeAddress;
 import io.lynse.error.LynseError;
 import io.lynse.http.backend.Backend;
 import io.lynse.memory.RequestMemory;
@@ -27,6 +29,7 @@ import io.lynse.model.attachment.AttachmentBatch;
 import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.blob.BlobRange;
+import io.lynse.model.cluster.RaftRole;
 import io.lynse.model.field.FieldBlock;
 import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
@@ -292,6 +295,34 @@ class ClusterAttachmentsIT extends TwoGroupTestBase {
                         error -> assertThat(error.reason()).contains("http://old:1"));
         writeBlob(backend, "a");
         assertThat(cluster.authority.image().formatLevel()).isZero();
+    }
+
+    @Test
+    void anOwnerThatIsNoMemberMustReportTheLevelBeforeTheFirstCommand() {
+        var owner =
+                new QuorumHealth.Owner(
+                        NodeAddress.parse("http://owner:7637"),
+                        null,
+                        RaftRole.NONE,
+                        0,
+                        0,
+                        null,
+                        false);
+        cluster.authority.setQuorumHealth(new QuorumHealth(List.of(owner), null));
+        assertThatError(this::createField)
+                .isInstanceOfSatisfying(
+                        LynseError.Unavailable.class,
+                        error -> assertThat(error.reason()).contains("owner:7637"));
+        assertThat(cluster.authority.commands())
+                .noneMatch(Command.RaiseFormatLevel.class::isInstance);
+
+        var gate =
+                new FormatGate(
+                        cluster.authority, cluster.health, (_, _) -> FormatLevel.ATTACHMENTS);
+        cluster.backend(cluster.authority, cluster.groups, gate, 0)
+                .vectorFields()
+                .createVectorField(DOCS, IMAGE, deadline());
+        assertThat(backend.vectorFields().listVectorFields(DOCS)).containsExactly(IMAGE);
     }
 
     @Test

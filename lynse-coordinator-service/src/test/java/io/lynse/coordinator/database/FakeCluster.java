@@ -136,7 +136,7 @@ final class FakeCluster implements AutoCloseable {
         return backend(metadata, groupCalls, gate(metadata), 0);
     }
 
-    /** The in-memory metadata has no owners, so the gate never requests an owner's level. */
+    /** Returns a gate to which every metadata owner that is not a member reports an old version. */
     FormatGate gate(MetadataAuthority metadata) {
         return new FormatGate(metadata, health, (_, _) -> FormatLevel.VECTORS);
     }

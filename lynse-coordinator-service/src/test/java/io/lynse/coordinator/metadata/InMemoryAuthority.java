@@ -22,6 +22,7 @@ public final class InMemoryAuthority implements MetadataAuthority {
     private boolean unavailable;
     private boolean losesResponses;
     private boolean confirms = true;
+    private QuorumHealth quorum = new QuorumHealth(List.of(), null);
 
     public InMemoryAuthority(ClusterImage image) {
         this.image = image;
@@ -116,9 +117,13 @@ public final class InMemoryAuthority implements MetadataAuthority {
         return List.of();
     }
 
+    public synchronized void setQuorumHealth(QuorumHealth next) {
+        quorum = next;
+    }
+
     @Override
-    public QuorumHealth quorumHealth() {
-        return new QuorumHealth(List.of(), null);
+    public synchronized QuorumHealth quorumHealth() {
+        return quorum;
     }
 
     @Override
