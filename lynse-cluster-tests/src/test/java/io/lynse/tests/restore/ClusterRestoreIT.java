@@ -67,7 +67,9 @@ class ClusterRestoreIT {
                                             .path("degraded_reasons")
                                             .toString()
                                             .contains("lynse cluster restore-group sg0"));
-            restoreGroup(api, "sg0").orFail("restore-group");
+            // The advice also appears before the coordinator has probed the wiped node.
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(() -> restoreGroup(api, "sg0").orFail("restore-group"));
             await().atMost(Server.TIMEOUT)
                     .until(
                             () ->

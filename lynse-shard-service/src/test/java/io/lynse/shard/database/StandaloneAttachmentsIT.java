@@ -202,7 +202,7 @@ class StandaloneAttachmentsIT {
 
     @Test
     void byteLimitIncludesNamedFields() throws IOException {
-        int rowBytes = 2 * Float.BYTES + 3 * Short.BYTES;
+        long rowBytes = 2L * Float.BYTES + 3L * Short.BYTES;
         AttachmentBatch batch = images(Ids.of(1), new float[3]);
         reopen(new CollectionLimits(0, 3 * rowBytes));
         attach(batch, KEY);
