@@ -132,6 +132,8 @@ class EngineModelPropertyTest {
                             float16 ? ElementType.FLOAT16 : ElementType.FLOAT32);
             for (int step = 0; step < STEPS; step++) {
                 step(engine, id);
+                if (random.nextInt(3) == 0)
+                    engine.change(id, model, AttachmentChange.random(random, model));
                 if (random.nextInt(4) == 0) compare(engine.engine(), id);
             }
             compare(engine.engine(), id);
@@ -335,6 +337,11 @@ class EngineModelPropertyTest {
         for (RowId row : requested) assertThat(engine.hasRow(id, row)).isEqualTo(model.has(row));
         if (dimension > 0 && !model.rows.isEmpty()) compareSearch(engine, id);
         compareFiltered(engine, id);
+        if (random.nextBoolean()) {
+            AttachmentAssertions.assertMatches(engine, id, model);
+        } else {
+            AttachmentAssertions.assertPagesMatch(engine, id, model);
+        }
         ModelChecksum.assertMatches(engine, id, model);
     }
 

@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +89,7 @@ class LiveCopyPropertyTest {
     @TempDir Path temporary;
 
     private final List<AcknowledgedEntry> history = Collections.synchronizedList(new ArrayList<>());
+    private final Map<CollectionId, NaiveCollection> current = new HashMap<>();
     private final List<CollectionId> alive = new ArrayList<>();
     private final Set<CollectionId> dropped = ConcurrentHashMap.newKeySet();
     private Random random = new Random(0);
@@ -167,6 +169,7 @@ class LiveCopyPropertyTest {
                     if (alive.size() > 2) drop(engine);
                 }
                 case 2, 3, 4, 5, 6 -> mark(engine);
+                case 7, 8, 9, 10, 11, 12 -> changeAttachments(engine);
                 default -> upsert(engine);
             }
         }
@@ -184,6 +187,7 @@ class LiveCopyPropertyTest {
                         apply(engine, EntryType.CREATE_COLLECTION, create, null);
         CollectionId id = created.info().id();
         alive.add(id);
+        current.put(id, new NaiveCollection());
         history.add(
                 new AcknowledgedEntry(acknowledged, model -> model.put(id, new NaiveCollection())));
     }
@@ -243,6 +247,18 @@ class LiveCopyPropertyTest {
                 });
     }
 
+    private void changeAttachments(Engine engine) {
+        CollectionId id = alive.get(random.nextInt(alive.size()));
+        AttachmentChange change = AttachmentChange.random(random, collectionIn(current, id));
+        ApplyResult applied =
+                submit(engine, change.type(), change.message(id, TestEngine.requestId()));
+        change.verify(collectionIn(current, id), applied.result());
+        acknowledged = applied.lsn();
+        history.add(
+                new AcknowledgedEntry(
+                        applied.lsn(), model -> change.applyTo(collectionIn(model, id))));
+    }
+
     private static NaiveCollection collectionIn(
             Map<CollectionId, NaiveCollection> model, CollectionId id) {
         return Objects.requireNonNull(model.get(id));
@@ -259,22 +275,28 @@ class LiveCopyPropertyTest {
         return applied;
     }
 
+    private static ApplyResult submit(Engine engine, EntryType type, MessageLite message) {
+        ParsedEntry entry =
+                EntryDecoder.parse(
+                        type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
+        return (engine.log().rule() instanceof CommitRule.WhenReplicated
+                        ? appendAsPrimary(engine.log(), entry)
+                        : engine.submit(TestEngine.EPOCH, entry))
+                .join();
+    }
+
     private ApplyResult.Result apply(
             Engine engine,
             EntryType type,
             MessageLite message,
             @Nullable Consumer<Map<CollectionId, NaiveCollection>> effect) {
-        ParsedEntry entry =
-                EntryDecoder.parse(
-                        type.getNumber(), 1, message.toByteString().asReadOnlyByteBuffer());
-        ApplyResult applied =
-                (engine.log().rule() instanceof CommitRule.WhenReplicated
-                                ? appendAsPrimary(engine.log(), entry)
-                                : engine.submit(TestEngine.EPOCH, entry))
-                        .join();
+        ApplyResult applied = submit(engine, type, message);
         assertThat(applied.result()).isNotInstanceOf(ApplyResult.Rejected.class);
         acknowledged = applied.lsn();
-        if (effect != null) history.add(new AcknowledgedEntry(applied.lsn(), effect));
+        if (effect != null) {
+            effect.accept(current);
+            history.add(new AcknowledgedEntry(applied.lsn(), effect));
+        }
         return applied.result();
     }
 
@@ -349,6 +371,7 @@ class LiveCopyPropertyTest {
                             assertSameRows(
                                     engine.read(id, new RowSelection.Deleted(), true, false),
                                     expected.deleted());
+                            AttachmentAssertions.assertMatches(engine, id, expected);
                         });
             }
         }
@@ -357,6 +380,7 @@ class LiveCopyPropertyTest {
     private static boolean isUnavailable(Engine engine, CollectionId id) {
         try {
             engine.stats(id, false);
+            engine.listBlobKeys(id, null, 1);
             return false;
         } catch (LynseException failed) {
             return failed.error() instanceof LynseError.Unavailable;

@@ -23,12 +23,15 @@ final class ModelChecksum {
     private ModelChecksum() {}
 
     static void assertMatches(Engine engine, CollectionId id, NaiveCollection model) {
+        assertThat(reportedBy(engine).collections()).containsEntry(id, of(model));
+    }
+
+    static StateChecksum reportedBy(Engine engine) {
         var reported = new CompletableFuture<StateChecksum>();
         ReplicatedLog log = engine.log();
         log.setChecksumListener((lsn, sum) -> reported.complete(sum));
         log.appendChecksumEntry(log.lastLsn().next(), TestEngine.EPOCH);
-        assertThat(reported.orTimeout(60, TimeUnit.SECONDS).join().collections())
-                .containsEntry(id, of(model));
+        return reported.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     private static RowChecksum of(NaiveCollection model) {
@@ -39,6 +42,7 @@ final class ModelChecksum {
                             RowKey.of(row.id()),
                             row.vector(),
                             new BytesRef(row.fields().encoded()));
+            hash = RowHash.withAttachments(hash, AttachmentAssertions.encoded(model, row.id()));
             sum +=
                     RowHash.ofState(
                             hash, row.stamp().clock(), row.stamp().position(), row.deleted());

@@ -2,14 +2,18 @@ package io.lynse.engine;
 
 import io.lynse.model.OrderStamp;
 import io.lynse.model.RowId;
+import io.lynse.model.attachment.SparseVector;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.field.Fields;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The reference model of a collection: a plain map that is scanned in full. */
 public final class NaiveCollection {
@@ -20,11 +24,16 @@ public final class NaiveCollection {
             Comparator.comparing(Row::stamp).thenComparing(Row::id, RowId.ORDER);
 
     public final Map<RowId, Row> rows = new LinkedHashMap<>();
+    public final Map<RowId, SparseVector> sparse = new HashMap<>();
+    public final Map<String, Map<RowId, float[]>> named = new TreeMap<>();
+    public final Map<String, VectorField> vectorFields = new TreeMap<>();
+    public final Map<String, byte[]> blobs =
+            new TreeMap<>(Comparator.comparing(RowId::of, RowId.ORDER));
     public long rowsEver;
     public long largestIntId = -1;
     public boolean holdsTextIds;
 
-    /** Returns an independent copy of the current state. */
+    /** Returns an independent copy of the rows, without attachments and blobs. */
     NaiveCollection copy() {
         var copy = new NaiveCollection();
         copy.rows.putAll(rows);
@@ -67,6 +76,8 @@ public final class NaiveCollection {
     public long compact() {
         long before = rows.size();
         rows.values().removeIf(Row::deleted);
+        sparse.keySet().retainAll(rows.keySet());
+        named.values().forEach(vectors -> vectors.keySet().retainAll(rows.keySet()));
         return before - rows.size();
     }
 

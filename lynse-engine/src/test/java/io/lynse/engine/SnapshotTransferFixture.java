@@ -8,7 +8,9 @@ import io.lynse.engine.index.hnsw.IndexState;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
+import io.lynse.model.OrderStamp;
 import io.lynse.model.Query;
+import io.lynse.model.RowId;
 import io.lynse.model.RowSelection;
 import io.lynse.model.Rows;
 import io.lynse.storage.log.LogSettings;
@@ -36,6 +38,8 @@ abstract class SnapshotTransferFixture {
     @TempDir Path temporary;
 
     final Random random = new Random(1);
+    private final NaiveCollection attached = new NaiveCollection();
+    private CollectionId withAttachments = new CollectionId(1);
     TestEngine sourceNode;
     Engine receiver;
     CollectionId plain = new CollectionId(1);
@@ -58,11 +62,23 @@ abstract class SnapshotTransferFixture {
         for (CollectionId id : List.of(plain, float16, graph)) {
             sourceNode.add(id, Ids.range(0, 300), rows(300));
         }
+        withAttachments = sourceNode.create("attachments");
+        float[][] vectors = rows(20);
+        sourceNode.add(withAttachments, Ids.range(0, vectors.length), vectors);
+        for (int row = 0; row < vectors.length; row++)
+            attached.insert(RowId.of(row), vectors[row], null, new OrderStamp(1, row));
+        changeAttachments(25);
         sourceNode.engine().checkpoint();
+        changeAttachments(8);
         sourceNode.setDeleted(plain, Ids.of(3, 4, 5), true);
         sourceNode.upsert(plain, Ids.of(7), rows(1));
         sourceNode.add(float16, Ids.of(1_000), rows(1));
         sourceNode.create("without-rows");
+    }
+
+    private void changeAttachments(int count) {
+        for (int i = 0; i < count; i++)
+            sourceNode.change(withAttachments, attached, AttachmentChange.random(random, attached));
     }
 
     @AfterEach
@@ -123,6 +139,7 @@ abstract class SnapshotTransferFixture {
             assertThat(receiver.search(info.id(), query).ids().toList())
                     .isEqualTo(expected.search(info.id(), query).ids().toList());
         }
+        AttachmentAssertions.assertMatches(receiver, withAttachments, attached);
         assertThat(receiver.indexBuilt(graph).join().phase()).isEqualTo(IndexState.Phase.READY);
     }
 

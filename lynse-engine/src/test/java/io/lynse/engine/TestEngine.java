@@ -9,6 +9,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.HybridClock;
 import io.lynse.model.Ids;
+import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.Vectors;
 import io.lynse.model.WriteKind;
@@ -220,6 +221,15 @@ public final class TestEngine implements AutoCloseable {
                         .setIds(Wire.ids(ids))
                         .setDeleted(deleted)
                         .build());
+    }
+
+    static RequestId requestId() {
+        return new RequestId(writeId().toByteArray(), 0);
+    }
+
+    /** Applies a change to the engine and to the model, and asserts that their results agree. */
+    void change(CollectionId id, NaiveCollection model, AttachmentChange change) {
+        change.verify(model, send(change.type(), change.message(id, requestId())).join().result());
     }
 
     public long compact(CollectionId id) {

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -98,7 +99,7 @@ public final class BlobReader {
     }
 
     private static void addKeys(
-            SegmentView segment, BytesRef start, int limit, TreeSet<BytesRef> smallest)
+            SegmentView segment, BytesRef start, int limit, SortedSet<BytesRef> smallest)
             throws IOException {
         Terms terms = segment.reader().terms(RowDocument.ID);
         if (terms == null) return;
@@ -117,7 +118,7 @@ public final class BlobReader {
     }
 
     /** Adds an id to the smallest ones, and returns whether it is among them. */
-    private static boolean offer(BytesRef id, int limit, TreeSet<BytesRef> smallest) {
+    private static boolean offer(BytesRef id, int limit, SortedSet<BytesRef> smallest) {
         smallest.add(BytesRef.deepCopyOf(id));
         return smallest.size() <= limit || !smallest.removeLast().equals(id);
     }

@@ -9,6 +9,7 @@ import io.lynse.engine.Engine;
 import io.lynse.engine.EngineSettings;
 import io.lynse.engine.LiveCopy;
 import io.lynse.engine.TestEngine;
+import io.lynse.engine.catalog.BlobCompanion;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.model.CollectionId;
@@ -137,8 +138,11 @@ final class CorruptionChild {
         assertThat(engine.appliedLsn().value()).isEqualTo(model.lsn());
         assertThat(engine.catalog().collections()).hasSameSizeAs(model.collections.keySet());
         for (NaiveEngine.ModelCollection collection : model.collections.values()) {
+            CollectionId blobs = BlobCompanion.idFor(collection.id);
+            CollectionId stored =
+                    corruption.file().startsWith("collections/" + blobs) ? blobs : collection.id;
             String collectionDirectory =
-                    copy.resolve("collections").resolve(collection.id.toString()).toString();
+                    copy.resolve("collections").resolve(stored.toString()).toString();
             try {
                 RecoveredStateCheck.assertMatches(engine, collection);
                 write(engine, collection);

@@ -1,5 +1,6 @@
 package io.lynse.engine.crash;
 
+import io.lynse.engine.AttachmentChange;
 import io.lynse.engine.NaiveCollection;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
@@ -80,6 +81,13 @@ final class NaiveEngine {
                 yield new ApplyResult.DatabaseChanged();
             }
             case Op.Write write -> write(write);
+            case Op.Attachment(CollectionId id, AttachmentChange change) -> {
+                Long changed = change.applyTo(collection(id).rows);
+                if (changed == null) yield null;
+                yield change instanceof AttachmentChange.Define
+                        ? new ApplyResult.DatabaseChanged()
+                        : new ApplyResult.RowsChanged(changed);
+            }
             case Op.SetTombstones(CollectionId id, List<RowId> ids, boolean deleted) -> {
                 ids.forEach(row -> collection(id).rows.mark(row, deleted));
                 yield new ApplyResult.RowsMarked();

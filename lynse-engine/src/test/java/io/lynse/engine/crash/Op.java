@@ -2,9 +2,11 @@ package io.lynse.engine.crash;
 
 import com.google.protobuf.MessageLite;
 
+import io.lynse.engine.AttachmentChange;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
+import io.lynse.model.RequestId;
 import io.lynse.model.RowBatch;
 import io.lynse.model.RowId;
 import io.lynse.model.Vectors;
@@ -150,6 +152,18 @@ sealed interface Op {
                     .setIds(Wire.ids(Ids.of(ids)))
                     .setDeleted(deleted)
                     .build();
+        }
+    }
+
+    record Attachment(CollectionId id, AttachmentChange change) implements Op {
+        @Override
+        public EntryType type() {
+            return change.type();
+        }
+
+        @Override
+        public MessageLite message(long lsn) {
+            return change.message(id, new RequestId(writeId(0, lsn), 0));
         }
     }
 

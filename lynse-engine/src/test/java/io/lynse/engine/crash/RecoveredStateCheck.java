@@ -2,6 +2,7 @@ package io.lynse.engine.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.engine.AttachmentAssertions;
 import io.lynse.engine.Engine;
 import io.lynse.engine.NaiveCollection;
 import io.lynse.model.CollectionId;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * Compares everything readable from an engine with the reference model: ids, vectors, fields,
- * stamps, tombstones, counts and search results.
+ * stamps, tombstones, counts, attached vectors, blobs and search results.
  */
 final class RecoveredStateCheck {
 
@@ -74,6 +75,7 @@ final class RecoveredStateCheck {
                 where + ", deleted",
                 engine.read(id, new RowSelection.Deleted(), true, true),
                 rows.deleted());
+        AttachmentAssertions.assertMatches(engine, id, rows);
         if (collection.dimension > 0 && !rows.rows.isEmpty()) {
             assertSearchMatches(engine, collection, where);
         }

@@ -1,5 +1,6 @@
 package io.lynse.engine.crash;
 
+import io.lynse.engine.AttachmentChange;
 import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.RowId;
@@ -49,6 +50,9 @@ record Workload(long seed) {
         NaiveEngine.ModelCollection collection =
                 List.copyOf(model.collections.values()).get(random.nextInt(count));
         if (collection.dimension == WIDE_DIMENSION) return wideOperation(collection, lsn, random);
+        if (random.nextInt(4) == 0)
+            return new Op.Attachment(
+                    collection.id, AttachmentChange.random(random, collection.rows));
         return switch (random.nextInt(32)) {
             case 0, 3 ->
                     count > 3
