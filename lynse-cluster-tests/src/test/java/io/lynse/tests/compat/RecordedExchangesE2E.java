@@ -20,7 +20,7 @@ import java.nio.file.Path;
 
 /**
  * Replays the recordings against one node and against a coordinator with two groups. Every exchange
- * must match or be on the list of unsupported exchanges, which may only shrink.
+ * must match or be on the list of intended differences.
  */
 @Tag("smoke")
 @ExtendWith(SharedServers.class)
@@ -75,7 +75,7 @@ class RecordedExchangesE2E {
         Replay.Report report =
                 new Replay(
                                 api,
-                                UnsupportedExchanges.read(recordingName),
+                                
                                 IntendedDifferences.read(differencesName),
                                 directory.toString())
                         .run(recording);

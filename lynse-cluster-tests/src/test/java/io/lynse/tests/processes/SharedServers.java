@@ -1,5 +1,7 @@
 package io.lynse.tests.processes;
 
+import java.util.Map;
+
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
@@ -23,6 +25,9 @@ public final class SharedServers implements ParameterResolver {
 
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(SharedServers.class);
+
+    /** Lets a server write snapshots and exports into any {@code @TempDir}. */
+    public static final Map<String, String> TEMPORARY_SNAPSHOT_ROOT = Map.of("LYNSE_SNAPSHOT_ROOT", System.getProperty("java.io.tmpdir"));
 
     /** The cluster of the guide's quick start. */
     public record SharedCluster(QuickLocalCluster cluster) implements AutoCloseable {
@@ -65,8 +70,7 @@ public final class SharedServers implements ParameterResolver {
     }
 
     private static Node startNode() throws IOException {
-        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node"))
-                .start()
+        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node")).withVariables(TEMPORARY_SNAPSHOT_ROOT).start()
                 .awaitReady();
     }
 
