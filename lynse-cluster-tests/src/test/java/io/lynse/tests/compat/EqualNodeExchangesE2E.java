@@ -16,7 +16,9 @@ class EqualNodeExchangesE2E {
 
     @Test
     void anEqualNodeRespondsLikeACoordinator(@TempDir Path directory) throws IOException {
-        try (var cluster = new EqualCluster("equal-exchanges", 3, 12, "--snapshot-root", directory.toString())) {
+        try (var cluster =
+                new EqualCluster(
+                        "equal-exchanges", 3, 12, "--snapshot-root", directory.toString())) {
             RecordedExchangesE2E.assertMatches(
                     cluster.start().node(1).api(), "cluster", "cluster", directory);
         }

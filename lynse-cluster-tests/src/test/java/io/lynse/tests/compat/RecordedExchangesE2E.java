@@ -73,11 +73,7 @@ class RecordedExchangesE2E {
         Recording recording =
                 new Recording(differencesName, Recording.read(recordingName).exchanges());
         Replay.Report report =
-                new Replay(
-                                api,
-                                
-                                IntendedDifferences.read(differencesName),
-                                directory.toString())
+                new Replay(api, IntendedDifferences.read(differencesName), directory.toString())
                         .run(recording);
         System.out.println(report.summary());
         assertThat(report.problems()).as(report.summary()).isEmpty();

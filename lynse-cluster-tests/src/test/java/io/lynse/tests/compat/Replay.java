@@ -15,7 +15,7 @@ final class Replay {
     private static final String UNSUPPORTED_PREFIX = "not supported yet: ";
 
     private final Api api;
-    
+
     private final IntendedDifferences intendedDifferences;
     private final String directory;
 
@@ -24,13 +24,10 @@ final class Replay {
      *
      * @param directory an empty directory that the server can write to
      */
-    Replay(
-            Api api,
-            
-            IntendedDifferences intendedDifferences,
-            String directory) {
+    Replay(Api api, IntendedDifferences intendedDifferences, String directory) {
+
         this.api = api;
-        
+
         this.intendedDifferences = intendedDifferences;
         this.directory = directory;
     }
@@ -51,9 +48,19 @@ final class Replay {
         for (Exchange exchange : recording.exchanges()) {
             String problem = problem(exchange);
             if (problem == null) continue;
-            problems.add("#%s %s %s %s: %s".formatted(exchange.number(), exchange.scenario(), exchange.method(), exchange.path(), problem));
+            problems.add(
+                    "#%s %s %s %s: %s"
+                            .formatted(
+                                    exchange.number(),
+                                    exchange.scenario(),
+                                    exchange.method(),
+                                    exchange.path(),
+                                    problem));
         }
-        return new Report(recording.name(), recording.exchanges().size() - problems.size(), List.copyOf(problems));
+        return new Report(
+                recording.name(),
+                recording.exchanges().size() - problems.size(),
+                List.copyOf(problems));
     }
 
     private @Nullable String problem(Exchange exchange) {
@@ -65,12 +72,13 @@ final class Replay {
             List<String> differences =
                     ResponseComparison.differences(exchange, response, directory);
             // A missing feature never counts as a match, even if LynseDB also rejects the request.
-            if (response.status() == 400 && response.error().contains(UNSUPPORTED_PREFIX)) return response.toString();
-            List<String> unexplained = intendedDifferences.unexplained(exchange.number(), differences);
+            if (response.status() == 400 && response.error().contains(UNSUPPORTED_PREFIX))
+                return response.toString();
+            List<String> unexplained =
+                    intendedDifferences.unexplained(exchange.number(), differences);
             return unexplained.isEmpty() ? null : String.join("; ", unexplained);
         } catch (IOException noResponse) {
             return "no response: " + noResponse;
         }
     }
-
 }

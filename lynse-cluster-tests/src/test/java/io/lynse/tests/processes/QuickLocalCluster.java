@@ -89,7 +89,9 @@ public final class QuickLocalCluster implements AutoCloseable {
                     Node.fromCommandLine(cluster.withPorts(command), cluster.directory).start());
         }
         cluster.nodes.add(
-                Node.fromCommandLine(cluster.withPorts(COORDINATOR), cluster.directory).withVariables(SharedServers.TEMPORARY_SNAPSHOT_ROOT).start());
+                Node.fromCommandLine(cluster.withPorts(COORDINATOR), cluster.directory)
+                        .withVariables(SharedServers.TEMPORARY_SNAPSHOT_ROOT)
+                        .start());
         try {
             cluster.nodes.forEach(Node::awaitReady);
         } catch (RuntimeException | Error notReady) {

@@ -1,7 +1,5 @@
 package io.lynse.tests.processes;
 
-import java.util.Map;
-
 import io.lynse.testkit.http.Api;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.testkit.process.Node;
@@ -14,6 +12,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +26,8 @@ public final class SharedServers implements ParameterResolver {
             ExtensionContext.Namespace.create(SharedServers.class);
 
     /** Lets a server write snapshots and exports into any {@code @TempDir}. */
-    public static final Map<String, String> TEMPORARY_SNAPSHOT_ROOT = Map.of("LYNSE_SNAPSHOT_ROOT", System.getProperty("java.io.tmpdir"));
+    public static final Map<String, String> TEMPORARY_SNAPSHOT_ROOT =
+            Map.of("LYNSE_SNAPSHOT_ROOT", System.getProperty("java.io.tmpdir"));
 
     /** The cluster of the guide's quick start. */
     public record SharedCluster(QuickLocalCluster cluster) implements AutoCloseable {
@@ -70,7 +70,9 @@ public final class SharedServers implements ParameterResolver {
     }
 
     private static Node startNode() throws IOException {
-        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node")).withVariables(TEMPORARY_SNAPSHOT_ROOT).start()
+        return Node.shard("single", FreePorts.find(1).getFirst(), directory("node"))
+                .withVariables(TEMPORARY_SNAPSHOT_ROOT)
+                .start()
                 .awaitReady();
     }
 

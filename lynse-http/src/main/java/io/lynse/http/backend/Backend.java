@@ -22,17 +22,4 @@ public record Backend(
         VectorFieldOperations vectorFields,
         TextOperations text,
         BlobOperations blobs,
-        FilterOperations filters) {
-
-    /** Returns an implementation whose every operation is refused as unsupported. */
-    public static <T> T unsupported(Class<T> capability) {
-        return capability.cast(
-                java.lang.reflect.Proxy.newProxyInstance(
-                        capability.getClassLoader(),
-                        new Class<?>[] {capability},
-                        (proxy, method, arguments) -> {
-                            throw new LynseException(
-                                    new io.lynse.error.LynseError.Unsupported(method.getName()));
-                        }));
-    }
-}
+        FilterOperations filters) {}
