@@ -72,7 +72,7 @@ public final class CoordinatorMain implements Callable<Integer> {
                 serve.host(), serve.port(), settings.statePath());
         try {
             CoordinatorNode.start(
-                    serve.application(
+                    serve.clusterApplication(
                             CoordinatorNode.class,
                             options.springProperties(cluster, serve, this::isExplicitlySet)),
                     settings);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -46,6 +47,8 @@ public final class ServeOptions {
                     "health_fast_failover",
                     "require_witness",
                     "adopt_copy");
+
+    private static final long SINGLE_NODE_VECTORS_MAX = 10_000_000;
 
     @Option(
             names = "--role",
@@ -198,10 +201,11 @@ public final class ServeOptions {
     @Option(
             names = "--max-collection-vectors",
             paramLabel = "N",
-            defaultValue = "10000000",
-            description = "vectors per collection, 0: unlimited; default ${DEFAULT-VALUE}")
+            description =
+                    "vectors per collection, 0: unlimited; default 10000000 on a single node,"
+                            + " unlimited on a cluster")
     @Env("LYNSE_MAX_COLLECTION_VECTORS")
-    private long maxCollectionVectors = 10_000_000;
+    private @Nullable Long maxCollectionVectors;
 
     @Option(
             names = "--max-collection-vector-bytes",
@@ -353,7 +357,9 @@ public final class ServeOptions {
         atLeast(0, "--slow-query-warn-ms", slowQueryWarnMs);
         atLeast(0, "--max-top-k", maxTopK);
         atLeast(0, "--max-batch-vectors", maxBatchVectors);
-        atLeast(0, "--max-collection-vectors", maxCollectionVectors);
+        if (maxCollectionVectors != null) {
+            atLeast(0, "--max-collection-vectors", maxCollectionVectors);
+        }
         atLeast(0, "--max-collection-vector-bytes", maxCollectionVectorBytes);
         if (!(requestTimeoutSecs > 0)) {
             throw new SettingsException(
@@ -401,7 +407,9 @@ public final class ServeOptions {
         properties.put("lynse.http.slow-query", slowQueryWarnMs + "ms");
         properties.put("lynse.http.max-top-k", maxTopK);
         properties.put("lynse.http.max-batch-vectors", maxBatchVectors);
-        properties.put("lynse.http.max-collection-vectors", maxCollectionVectors);
+        properties.put(
+                "lynse.http.max-collection-vectors",
+                Objects.requireNonNullElse(maxCollectionVectors, SINGLE_NODE_VECTORS_MAX));
         properties.put("lynse.http.max-collection-vector-bytes", maxCollectionVectorBytes);
         properties.put("lynse.http.audit-log", auditLog);
         if (restoreFromBucket) properties.put("lynse.restore.from-bucket", true);
@@ -428,5 +436,13 @@ public final class ServeOptions {
         SpringApplication application = HttpApi.application(main, properties);
         application.addListeners(new ReadyLog());
         return application;
+    }
+
+    /** Like {@link #application}, for a cluster, whose collections have no default row limit. */
+    public SpringApplication clusterApplication(
+            Class<?> main, Map<String, Object> serviceProperties) {
+        var properties = new LinkedHashMap<>(serviceProperties);
+        if (maxCollectionVectors == null) properties.put("lynse.http.max-collection-vectors", 0L);
+        return application(main, properties);
     }
 }

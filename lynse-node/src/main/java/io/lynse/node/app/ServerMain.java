@@ -150,7 +150,7 @@ public final class ServerMain implements Callable<Integer> {
                 "Starting Lynse node %s on %s:%d (cluster port: %d, data: %s)%n",
                 block.nodeId(), serve.host(), serve.port(), block.grpcPort(), serve.dataDir());
         SpringApplication application =
-                serve.application(
+                serve.clusterApplication(
                         ClusterNode.class,
                         Map.of("spring.lifecycle.timeout-per-shutdown-phase", "10s"));
         application.addInitializers(
