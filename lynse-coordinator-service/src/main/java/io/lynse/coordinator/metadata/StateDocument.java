@@ -41,15 +41,16 @@ import java.util.TreeSet;
  * next_collection_id}; each group has {@code primary_node_id}, {@code version} and {@code
  * floor_lsn}; each replica has {@code node_id}; and each collection has {@code collection_id} and
  * {@code index_parameters}. A cluster of equal nodes also has {@code topology}. Once the cluster
- * has a confirmed format level, the document has version 2 and {@code format_level}, and a
- * collection may have {@code vector_fields}.
+ * has a confirmed format level, the document has {@code format_level}, and a collection may have
+ * {@code vector_fields}. The cache file then has version 2. The version in {@code /cluster_info}
+ * stays 1, because clients can ignore the added keys.
  */
 public final class StateDocument {
 
     public static final String FORMAT = "lynsedb-cluster-state";
     private static final int VERSION = 1;
 
-    /** The version of a document with a format level, which an older release must not read. */
+    /** The version of a cache file with a format level, which an older release must not read. */
     private static final int VERSION_WITH_LEVEL = 2;
 
     // A LynseDB storage setting; unused here, but clients read it.
@@ -66,6 +67,7 @@ public final class StateDocument {
      */
     static Map<String, @Nullable Object> compact(ClusterImage image) {
         Map<String, @Nullable Object> document = of(image, false);
+        if (image.formatLevel() > FormatLevel.VECTORS) document.put("version", VERSION_WITH_LEVEL);
         var collections = new TreeMap<String, Object>();
         image.collections()
                 .forEach(
@@ -101,9 +103,9 @@ public final class StateDocument {
     public static Map<String, @Nullable Object> of(ClusterImage image, boolean withTables) {
         var document = new TreeMap<String, @Nullable Object>();
         document.put("format", FORMAT);
-        boolean hasLevel = image.formatLevel() > FormatLevel.VECTORS;
-        document.put("version", hasLevel ? VERSION_WITH_LEVEL : VERSION);
-        if (hasLevel) document.put("format_level", image.formatLevel());
+        document.put("version", VERSION);
+        if (image.formatLevel() > FormatLevel.VECTORS)
+            document.put("format_level", image.formatLevel());
         document.put("cluster_id", image.clusterId());
         document.put("meta_epoch", image.metaEpoch());
         document.put("bucket_count", image.bucketCount());

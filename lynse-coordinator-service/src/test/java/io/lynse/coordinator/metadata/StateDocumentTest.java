@@ -95,6 +95,7 @@ class StateDocumentTest {
                                 new MetadataRecord.VectorFieldSet(
                                         IMAGE.collections().firstEntry().getValue().id(), field));
         assertThat(compact(image).get("version").asInt()).isEqualTo(2);
+        assertThat(StateDocument.of(image, false)).containsEntry("version", 1);
         assertThat(StateDocument.image(new ConfigValue("", compact(image)))).isEqualTo(image);
     }
 
