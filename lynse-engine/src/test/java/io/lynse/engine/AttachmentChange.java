@@ -233,7 +233,7 @@ public sealed interface AttachmentChange {
         return new VectorField(
                 "f" + number,
                 2 + random.nextInt(2),
-                ElementType.values()[number],
+                number == 0 ? ElementType.FLOAT32 : ElementType.FLOAT16,
                 mode,
                 IndexParameters.NONE);
     }
