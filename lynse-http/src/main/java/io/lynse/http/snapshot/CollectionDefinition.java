@@ -19,4 +19,15 @@ record CollectionDefinition(
     int vectorBytes() {
         return spec.dimension() * spec.elementType().bytes();
     }
+
+    /**
+     * Returns the size of a row with a vector in every field, as the collection limit counts it.
+     */
+    long rowVectorBytes() {
+        long bytes = vectorBytes();
+        for (VectorField field : vectorFields) {
+            bytes += (long) field.dimension() * field.elementType().bytes();
+        }
+        return bytes;
+    }
 }

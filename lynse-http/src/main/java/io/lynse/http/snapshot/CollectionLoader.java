@@ -5,6 +5,7 @@ import io.lynse.http.backend.Backend;
 import io.lynse.model.CollectionInfo;
 import io.lynse.model.CollectionName;
 import io.lynse.model.CollectionSpec;
+import io.lynse.model.Deadline;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Ids;
 import io.lynse.model.RowBatch;
@@ -53,7 +54,10 @@ final class CollectionLoader {
     /** Replaces any collection with the same name. */
     void load() {
         CollectionInfo _ =
-                backend.catalog().openCollection(name, definition.spec(), true, calls.deadline());
+                calls.get(
+                        (_, deadline) ->
+                                backend.catalog()
+                                        .openCollection(name, definition.spec(), true, deadline));
         for (VectorField field : definition.vectorFields()) {
             calls.run(
                     (_, deadline) ->
@@ -63,7 +67,7 @@ final class CollectionLoader {
         flush();
         source.readBlobs(this::writeBlob);
         IndexMode mode = definition.indexMode();
-        if (mode != null) setIndex(mode);
+        if (mode != null) calls.run((_, deadline) -> setIndex(mode, deadline));
     }
 
     private void add(PortableRow row) {
@@ -142,21 +146,15 @@ final class CollectionLoader {
                                 .writeBlob(name, key, ByteBuffer.wrap(content), memory, deadline));
     }
 
-    private void setIndex(IndexMode mode) {
+    private void setIndex(IndexMode mode, Deadline deadline) {
         if (mode.approximate() && source.rowCount() == 0) {
             // An approximate index requires rows. A flat index keeps the metric.
-            String flat = "FLAT-" + mode.metric().name().replace('_', '-');
             backend.maintenance()
-                    .setIndex(
-                            name,
-                            IndexMode.parse(flat).orElseThrow(),
-                            IndexParameters.NONE,
-                            calls.deadline());
+                    .setIndex(name, IndexMode.flat(mode.metric()), IndexParameters.NONE, deadline);
             return;
         }
         try {
-            backend.maintenance()
-                    .setIndex(name, mode, definition.indexParameters(), calls.deadline());
+            backend.maintenance().setIndex(name, mode, definition.indexParameters(), deadline);
         } catch (LynseException failed) {
             // Once the mode is stored, a slow or failed build is no reason to discard the rows.
             // Searches are exact until the index is built.

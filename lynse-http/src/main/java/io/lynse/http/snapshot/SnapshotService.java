@@ -166,8 +166,8 @@ final class SnapshotService {
         marker.create(calls.deadline());
         try {
             for (CollectionInfo old : catalog.listCollections(database)) {
-                if (!old.name().equals(marker.name()))
-                    catalog.dropCollection(old.name(), calls.deadline());
+                if (old.name().equals(marker.name())) continue;
+                calls.run((_, deadline) -> catalog.dropCollection(old.name(), deadline));
             }
             sources.forEach(
                     (name, source) -> new CollectionLoader(backend, calls, name, source).load());
@@ -198,7 +198,7 @@ final class SnapshotService {
         requireWithin(
                 from,
                 "vector bytes",
-                rows * source.definition().vectorBytes(),
+                rows * source.definition().rowVectorBytes(),
                 "max_collection_vector_bytes",
                 settings.vectorBytesMax());
         source.verify(calls);

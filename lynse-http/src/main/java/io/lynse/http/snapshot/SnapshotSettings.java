@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  *
  * @param root the directory below which all snapshots and exports must lie
  * @param vectorsMax the maximum number of rows in a loaded collection
- * @param vectorBytesMax the maximum size of the main vectors in a loaded collection
+ * @param vectorBytesMax the maximum size of the main and named vectors in a loaded collection
  * @param memories supplies the memory for one backend call
  */
 public record SnapshotSettings(

@@ -10,6 +10,7 @@ import io.lynse.http.backend.Backend;
 import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.FilterOperations;
+import io.lynse.http.backend.MaintenanceOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
@@ -228,6 +229,35 @@ class SnapshotServiceTest {
         assertRefused(
                 () -> service(ROWS - 1).restoreCollection(SOURCE, snapshot("a"), true),
                 "max_collection_vectors");
+    }
+
+    @Test
+    void namedFieldsCountTowardsTheSizeOfASource() {
+        service.snapshotCollection(SOURCE, snapshot("a"));
+        long bytes = ROWS * (2L + 3L) * Float.BYTES;
+        assertRefused(
+                () -> service(0, bytes - 1).restoreCollection(SOURCE, snapshot("a"), true),
+                "max_collection_vector_bytes");
+        service(0, bytes).restoreCollection(COPY, snapshot("a"), false);
+        assertThat(content(COPY)).isEqualTo(content(SOURCE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"openCollection,2", "setIndex,1", "dropCollection,1"})
+    void transientErrorOfASchemaChangeDoesNotDropTheTarget(String method, int failingCall) {
+        List<Object> before = content(SOURCE);
+        service.snapshotDatabase("db", snapshot("a"));
+        var calls = new AtomicLong();
+        hooks.put(
+                method,
+                () -> {
+                    if (calls.incrementAndGet() == failingCall) {
+                        fail(new LynseError.Unavailable("failover", Duration.ZERO));
+                    }
+                });
+        service.restoreDatabase("db", snapshot("a"), true);
+        assertThat(calls).hasValueGreaterThan(failingCall);
+        assertThat(content(SOURCE)).isEqualTo(before);
     }
 
     @Test
@@ -453,20 +483,27 @@ class SnapshotServiceTest {
     }
 
     private SnapshotService service(long vectorsMax) {
+        return service(vectorsMax, 0);
+    }
+
+    private SnapshotService service(long vectorsMax, long vectorBytesMax) {
         var backend =
                 new Backend(
                         hooked(CatalogOperations.class),
                         hooked(WriteOperations.class),
                         data,
                         data,
-                        data,
+                        hooked(MaintenanceOperations.class),
                         data,
                         data,
                         hooked(BlobOperations.class),
                         hooked(FilterOperations.class));
         var settings =
                 new SnapshotSettings(
-                        directory.resolve("root"), vectorsMax, 0, RequestMemory::unbounded);
+                        directory.resolve("root"),
+                        vectorsMax,
+                        vectorBytesMax,
+                        RequestMemory::unbounded);
         return new SnapshotService(
                 backend, new BackendCalls(Duration.ofHours(1), settings.memories()), settings);
     }
