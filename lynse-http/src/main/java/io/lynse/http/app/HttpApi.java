@@ -10,6 +10,7 @@ import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.logs.LogRoutes;
 import io.lynse.http.meter.HttpMeters;
 import io.lynse.http.meter.RequestFilter;
+import io.lynse.http.openapi.OpenApiController;
 import io.lynse.http.route.RouteContext;
 import io.lynse.http.route.Routes;
 import io.lynse.http.row.RowRoutes;
@@ -39,6 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -180,6 +182,13 @@ public class HttpApi {
                 settings.maxCollectionVectors(),
                 settings.maxCollectionVectorBytes(),
                 budgets::request);
+    }
+
+    @Bean
+    OpenApiController openApiController(
+            ObjectProvider<RequestMappingHandlerMapping> mappings, HttpApiSettings settings) {
+        var limits = new Limits(settings.maxTopK(), settings.maxBatchVectors());
+        return new OpenApiController(mappings, limits, settings.apiKey() != null);
     }
 
     @Bean

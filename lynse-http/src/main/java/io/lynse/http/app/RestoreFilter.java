@@ -31,6 +31,8 @@ public final class RestoreFilter implements Filter {
                     "/readyz",
                     "/metrics",
                     "/meters",
+                    "/openapi.json",
+                    "/docs",
                     "/cluster_info",
                     "/coordinator_status");
     private static final List<String> OPERATOR_PREFIXES =

@@ -27,7 +27,8 @@ import java.util.Set;
  */
 public final class ApiKeyFilter implements Filter {
 
-    private static final Set<String> PUBLIC_PATHS = Set.of("/", "/healthz", "/health", "/readyz");
+    private static final Set<String> PUBLIC_PATHS =
+            Set.of("/", "/healthz", "/health", "/readyz", "/docs");
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
     private static final String SPLUNK = "Splunk ";

@@ -33,6 +33,8 @@ final class RoleFilter implements Filter {
                     "/readyz",
                     "/metrics",
                     "/meters",
+                    "/openapi.json",
+                    "/docs",
                     "/cluster_info",
                     "/coordinator_status",
                     HttpPeers.PATH);

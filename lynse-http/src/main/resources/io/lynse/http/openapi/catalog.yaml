@@ -1,0 +1,99 @@
+Databases:
+  description: A database is a named set of collections.
+  routes:
+    GET /list_databases: {summary: List the databases, params: {databases: [string]}}
+    POST /create_database: {summary: Create a database unless it exists, body: {<<: *database, drop_if_exists: *off}, params: *database}
+    POST /drop_database: {summary: Drop a database and its collections, alias: /delete_database, body: *database, params: {database_name: string}}
+    POST /database_exists: {summary: Check whether a database exists, body: *database, params: {exists: boolean}}
+    POST /show_collections: {summary: List the collections, body: *database, params: {collections: [string]}}
+    POST /show_collections_details:
+      summary: Describe the collections
+      body: *database
+      params:
+        collections:
+          type: object
+          additionalProperties: {name: string, dim: integer, dtypes: string, shape~: [integer], description~: string, index_mode~: string, unavailable~: string}
+
+Collections:
+  description: A collection stores rows. A row has an id, a vector and JSON fields.
+  schemas:
+    ElementType: {type: string, enum: [float32, f32, float16, f16], default: float32}
+    CollectionConfig:
+      {dim: integer, dtypes: string, description~: string|null, chunk_size: integer, bucket_count~: integer,
+       bucket_to_group~: any, next_id~: integer, integer_id_routing~: string|null}
+  routes:
+    POST /required_collection:
+      summary: Open or create a collection
+      body:
+        <<: *collection
+        dim: {type: integer, minimum: 0, maximum: 16384, default: 0, example: 2, description: "If 0, the first write sets the dimension."}
+        dtypes~: ElementType
+        description~: string|null
+        drop_if_exists: *off
+      params: {<<: *collection, config~: CollectionConfig}
+    POST /drop_collection: {summary: Drop a collection, body: *collection, params: {database_name: string, collection_name: string}}
+    POST /is_collection_exists: {summary: Check whether a collection exists, body: *collection, params: {exists: boolean}}
+    POST /get_collection_config: {summary: Read a collection's settings, body: *collection, params: {config: CollectionConfig}}
+    POST /update_description:
+      summary: Change a collection's description
+      alias: /update_collection_description
+      body: {<<: *collection, description: string}
+      params: {description: string|null}
+    POST /get_collection_path:
+      summary: Locate a collection's files
+      body: *collection
+      params: {collection_path: string|null, shards~: [{group: string, uri: string|null, collection_path: string|null}]}
+    POST /checkpoint: {summary: Write a checkpoint, body: *collection, params: *collection}
+    POST /commit:
+      summary: Check that the collection exists
+      description: &durable Every acknowledged write is already durable.
+      body: *collection
+      params: {status: string, result: *collection}
+    POST /flush: {summary: Check that the collection exists, description: *durable, alias: /close_collection, body: *collection, params: *collection}
+
+Indexes:
+  description: Metrics, indexes and named vector fields.
+  schemas:
+    FieldName: {type: string, pattern: "^[A-Za-z0-9_-]{1,128}$", example: image}
+    VectorField: {name: string, dimension: integer, dtypes: string, index_mode: string|null, metric: string}
+  routes:
+    POST /build_index:
+      summary: Set the metric and build the index
+      description: Only HNSW-IP, HNSW-L2 and HNSW-COS are approximate. Every other mode uses an exact scan.
+      body: &index
+        <<: *collection
+        index_mode: {type: string, default: FLAT-IP, example: HNSW-L2}
+        params~:
+          m: {type: integer, minimum: 1, maximum: 512, default: 16}
+          ef_construction: {type: integer, minimum: 1, maximum: 3200, default: 128}
+          ef_search: {type: integer, minimum: 1, default: 64}
+        n_clusters~: integer|null
+      params: &built {index_mode: string|null, params~: any, n_clusters~: integer|null}
+    POST /remove_index: {summary: Return to exact inner-product search, body: *collection, params: *collection}
+    POST /index_mode: {summary: Read the index mode, body: *collection, params: {index_mode: string|null}}
+    POST /create_vector_field:
+      summary: Create a named vector field
+      description: A collection has at most 64 named fields.
+      body: {<<: *collection, field_name: FieldName, dim: *dimension, metric~: {type: string, nullable: true, example: ip}, index_mode~: string|null, dtypes~: ElementType}
+      params: {field: VectorField}
+    POST /list_vector_fields: {summary: List the vector fields, body: *collection, params: {fields: [VectorField]}}
+    POST /build_vector_field_index:
+      summary: Set the index mode of a vector field
+      body: {<<: *index, field_name: FieldName}
+      params: {<<: *built, field_name: string}
+    POST /remove_vector_field_index:
+      summary: Remove the index of a vector field
+      body: {<<: *collection, field_name: FieldName}
+      params: {field_name: string}
+
+Snapshots:
+  description: Copies of data in a directory on the server.
+  schemas:
+    ServerPath: {type: string, minLength: 1, description: A path below --snapshot-root., example: nightly}
+  routes:
+    POST /snapshot_collection: {summary: Snapshot a collection, body: &snapshot {<<: *collection, snapshot_path: ServerPath}, params: *snapshot}
+    POST /restore_collection: {summary: Restore a collection, body: {<<: *snapshot, overwrite: *off}, params: *snapshot}
+    POST /export_collection: {summary: Export a collection, body: &export {<<: *collection, export_path: ServerPath}, params: *export}
+    POST /import_collection: {summary: Import a collection, body: {<<: *export, overwrite: *off}, params: *export}
+    POST /snapshot_database: {summary: Snapshot a database, body: &databaseSnapshot {<<: *database, snapshot_path: ServerPath}, params: *databaseSnapshot}
+    POST /restore_database: {summary: Restore a database, body: {<<: *databaseSnapshot, overwrite: *off}, params: *databaseSnapshot}

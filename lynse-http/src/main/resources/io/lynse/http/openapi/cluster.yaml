@@ -1,0 +1,102 @@
+Status:
+  description: The state of the nodes, as this process observes it.
+  errorFormat: Log
+  routes:
+    GET /api/v1/cluster/status:
+      summary: Summarize the cluster
+      json:
+        data:
+          status: {type: string, enum: [healthy, degraded, down]}
+          node_count: integer
+          index_count: integer
+          segment_count: integer
+          pending_uploads: integer
+          object_store~: {location: string, restore_point_age_seconds: number|null, last_error: string, groups: [object]}
+          events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
+          nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null}]
+          moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
+
+Backups:
+  description: Each command starts a job, and responds when it ends or after one second. A failed job has status 200. Without an object store, the status is 409.
+  schemas:
+    BackupName: {type: string, example: nightly}
+    BackupJob: {job: string, state: {type: string, enum: [running, done, failed]}, progress~: any, result~: object, report~: [string], error~: string}
+  routes:
+    POST /cluster/backup/create: {summary: Create a backup, body: {name~: BackupName}, params: BackupJob}
+    POST /cluster/backup/list: {summary: List the backups, body: object, params: BackupJob}
+    POST /cluster/backup/verify: {summary: Verify a backup, body: {name: BackupName}, params: BackupJob}
+    POST /cluster/backup/delete: {summary: Delete a backup, body: {name: BackupName}, params: BackupJob}
+    POST /cluster/backup/sweep: {summary: Delete unreferenced objects, body: {dry_run: *off}, params: BackupJob}
+    POST /cluster/backup/progress: {summary: Read the state of a job, body: {job: string}, params: BackupJob}
+
+Cluster:
+  description: Operator commands. They reject unknown keys. Equal nodes reject add-replica, add-group and move.
+  requires: /cluster_info
+  schemas:
+    GroupName: {type: string, example: sg0}
+    NodeUri: {type: string, format: uri, description: The HTTP URI of a shard node.}
+    ShardGroup: {group: string, primary: string, primary_epoch: integer, replicas: [{uri: string, state: string}]}
+    GroupRestore:
+      {group: string, phase: {type: string, enum: [waiting, fetching, promoting, restored, failed]}, member~: string|null,
+       bytes_done~: integer, bytes_total~: integer, lsn~: integer|null, complete_until~: string|null, problem~: string|null}
+  shared:
+    - &member {group: GroupName, uri: NodeUri}
+    - &problems {degraded: boolean, degraded_reasons: [string], degraded_codes: [string]}
+  routes:
+    GET /cluster_info:
+      summary: Read the metadata and the health of every shard group
+      query: {tables: {<<: *on, description: Includes each collection's bucket_to_group.}}
+      params:
+        <<: *problems
+        cluster_id: string
+        meta_epoch: integer
+        bucket_count: integer
+        min_active_members: integer
+        databases: [string]
+        collections: {type: object, additionalProperties: object}
+        shard_groups:
+          - {name: string, primary: string, primary_epoch: integer, leads: boolean, reason_code: string,
+             replicas: [{uri: string, state: string}], nodes: [{uri: string, state: string, lag~: integer|null}]}
+        topology~: object
+    GET /coordinator_status:
+      summary: Read the leader lease and the state of the metadata owners
+      params:
+        coordinator_id: string
+        coordinator_uri: string
+        role: string
+        leads: boolean
+        leader: object|null
+        other_coordinators: [{id: string, uri: string}]
+        metadata: {<<: *problems, mode: string, owners: [any], quorum: integer, decides: boolean}
+    POST /cluster/switchover: {summary: Make an in-sync replica the primary, body: {group: GroupName, to~: NodeUri}, params: ShardGroup}
+    POST /cluster/add-replica: {summary: Add a replica, body: *member, params: ShardGroup}
+    POST /cluster/remove-replica: {summary: Remove a replica, body: *member, params: ShardGroup}
+    POST /cluster/mark-stale: {summary: Remove a replica from the in-sync set, body: *member, params: ShardGroup}
+    POST /cluster/rebuild: {summary: Rebuild a replica, body: *member, params: ShardGroup}
+    POST /cluster/move: {summary: Move a member to another node, body: {group: GroupName, from: NodeUri, to: NodeUri}, params: ShardGroup}
+    POST /cluster/force-promote:
+      summary: Promote a member that may lack acknowledged writes
+      body: {group: GroupName, to: NodeUri, accept_data_loss: *off}
+      params: {group: string, primary: string, primary_epoch: integer, unconfirmed: [string]}
+    POST /cluster/restore-group: {summary: Restore a shard group from the object store, body: {group: GroupName, accept_data_loss: *off}, params: GroupRestore}
+    POST /cluster/restore-status: {summary: Read the progress of a restore, body: {group: GroupName}, params: GroupRestore}
+    POST /cluster/set-min-active-members:
+      summary: Set the number of in-sync members that a write requires
+      body: {min_active_members: {type: integer, minimum: 1, example: 1}}
+      params: {min_active_members: integer, unconfirmed: [string]}
+    POST /cluster/resume-uploads: {summary: Resume a group's uploads, body: {group: GroupName}, params: {group: string, manifest: any}}
+    POST /cluster/add-group:
+      summary: Add a shard group
+      body: {name: GroupName, primary: NodeUri, replicas~: [NodeUri]}
+      params: {name: string, primary: string, replicas: [any], note: string}
+    POST /cluster/change-owners: {summary: Replace the metadata owners, body: {owners: [NodeUri]}, params: {owners: [string]}}
+
+Equal nodes:
+  description: Commands that remove a node. A node is named by its cluster.node_id.
+  requires: /cluster/drain
+  routes:
+    POST /cluster/drain:
+      summary: Move all members off a node
+      body: {node: string, cancel: *off}
+      params: {node: string, draining: boolean, members: integer}
+    POST /cluster/forget: {summary: Remove a node from the cluster, body: {node: string}, params: {node: string, removed_members: any}}

@@ -1,0 +1,113 @@
+Log ingest:
+  description: A body has at most 100 MiB, and a line at most 1 MiB.
+  errorFormat: Log
+  schemas:
+    LogItem:
+      {event: {anyOf: [string, object], example: paid n=1}, time~: {anyOf: [number, string]}, index~: string, host~: string,
+       source~: string, sourcetype~: string, fields~: object}
+  shared:
+    - &origin {<<: *idempotent, X-Index~: {<<: *name, example: main}, X-Host~: string, X-Source~: string, X-Source-Type~: string}
+    - &lines {text/plain: {type: string, example: "level=ERROR status=500"}}
+    - &accepted {data: {accepted: integer, failed: integer}, meta~: object}
+  routes:
+    POST /api/v1/ingest: {summary: Store events, headers: *origin, body: [LogItem], json: *accepted}
+    POST /api/v1/ingest/raw: {summary: Store one event per line, headers: *origin, consumes: *lines, json: *accepted}
+
+Log queries:
+  description: Every node responds for the whole cluster.
+  errorFormat: Log
+  schemas:
+    LogQuery: {type: string, maxLength: 65536, example: level=ERROR | stats count by host}
+    Time: {type: string, description: "RFC 3339, now, or an offset such as -15m."}
+    LogResult:
+      data:
+        anyOf:
+          - {type: object, properties: {type: {type: string, enum: [events]}, events: [object], total: integer, has_more: boolean}}
+          - type: object
+            properties: {type: {type: string, enum: [aggregate, timechart]}, columns: [string], rows: [[any]], total_rows: integer, has_more: boolean}
+      meta: {took_ms: number, scanned: integer, query_id: string, approximate~: boolean, partial~: boolean, shards_total~: integer, shards_failed~: integer}
+  shared:
+    - &logQuery {q: LogQuery, from~: Time, to~: Time, allow_partial: *off}
+    - &logPage
+      <<: *logQuery
+      limit: {type: integer, minimum: 0, default: 1000, description: "A value above 50,000 is treated as 50,000."}
+      offset: {type: integer, minimum: 0, default: 0}
+  routes:
+    POST /api/v1/query: {summary: Run a query, body: *logPage, json: LogResult}
+    GET /api/v1/query: {summary: Run a query, query: *logPage, json: LogResult}
+    POST /api/v1/query/stream:
+      summary: Stream a whole result
+      description: The response has one object per row. A complete result ends with a __meta line, and a failed one with an __error line.
+      body: *logQuery
+      produces: {application/x-ndjson: Bytes}
+    GET /api/v1/query/explain:
+      summary: Check a query without running it
+      query: {q: LogQuery}
+      json: {data: {is_valid: boolean, errors: [{message: string, suggestion~: string}]}}
+    GET /api/v1/tail:
+      summary: Follow matching events
+      description: Sends the server-sent events result, catchup_done, heartbeat, error and close, for up to 24 hours.
+      query: {q~: {type: string, example: level=ERROR}, count: {type: integer, minimum: 0, default: 100}, from~: Time}
+      produces: {text/event-stream: string}
+    GET /api/v1/fields:
+      summary: List the fields
+      json: {data: {fields: [{type: object, properties: {name: string, type: string, coverage: number, total_count: integer}}]}}
+    GET /api/v1/fields/{name}/values:
+      summary: List a field's most frequent values
+      path: {name: {type: string, example: level}}
+      query: {limit: {type: integer, minimum: 1, default: 10, description: A value above 100 is treated as 100.}}
+      json: {data: {field: string, total_count: integer, unique_count: integer, values: [{value: any, count: integer, percent: number}]}}
+    GET /api/v1/sources:
+      summary: List the sources
+      json: {data: {sources: [{name: string, event_count: integer, first_event: string, last_event: string}]}}
+    GET /api/v1/indexes:
+      summary: List the indexes
+      json: {data: {indexes: [{name: string, retention_period: string, replication_factor: integer}]}}
+    GET /api/v1/histogram:
+      summary: Count events over time
+      query:
+        {from~: Time, to~: Time, index~: string, group_by~: string,
+         buckets: {type: integer, minimum: 1, default: 60, description: "A value above 1,000 is treated as 1,000."}}
+      json: {data: {interval: string, total: integer, buckets: [{time: string, count~: integer, counts~: {type: object, additionalProperties: integer}}]}}
+    GET /api/v1/stats:
+      summary: Read the totals
+      json:
+        data:
+          {uptime_seconds: integer, storage_bytes: integer, total_events: integer, events_today: integer, index_count: integer,
+           segment_count: integer, buffered_events: integer, oldest_event: string|null, sources: [{name: string, count: integer}]}
+    GET /api/v1/status:
+      summary: Read the health and the totals
+      json:
+        data:
+          {version: string, uptime_seconds: integer, health: string, storage: {used_bytes: integer},
+           events: {total: integer, today: integer}, queries: {active: integer}, retention: {oldest_event: string|null}}
+
+Log shippers:
+  description: >-
+    The ingest routes of Elasticsearch, Splunk HEC and OTLP/HTTP. Errors have each protocol's format. Other spellings of
+    these paths and the handshake routes of Elasticsearch are not listed.
+  errorFormat: Shipper
+  routes:
+    POST /_bulk: &bulk
+      summary: Store Elasticsearch bulk documents
+      headers: *origin
+      query: {_msg_field~: string}
+      consumes: {application/x-ndjson: {type: string, format: binary, example: "{\"index\":{}}\n{\"level\":\"INFO\"}\n"}}
+      json: {errors: boolean, items: [object]}
+    POST /{index}/_bulk: {<<: *bulk, path: {index: {<<: *name, example: main}}}
+    POST /services/collector:
+      {summary: Store Splunk HEC events, alias: /services/collector/event, headers: *origin, body: LogItem,
+       json: &hec {text: string, code: integer, ackId~: integer}}
+    POST /services/collector/raw:
+      {summary: Store Splunk HEC lines, query: {index~: string, host~: string, source~: string, sourcetype~: string}, consumes: *lines, json: *hec}
+    POST /services/collector/ack: {summary: Confirm Splunk HEC requests, body: {acks: [integer]}, json: {acks: {type: object, additionalProperties: boolean}}}
+    GET /services/collector/health: {summary: Check Splunk HEC health, json: *hec}
+    POST /v1/logs:
+      summary: Store OTLP log records
+      alias: /api/v1/otlp/v1/logs
+      headers: *origin
+      consumes:
+        application/json:
+          resourceLogs: [{resource~: object, scopeLogs: [{logRecords: [{body: {stringValue: string}, timeUnixNano~: string, severityText~: string, attributes~: [object]}]}]}]
+        application/x-protobuf: Bytes
+      produces: {application/json: {partialSuccess~: object}, application/x-protobuf: Bytes}

@@ -1,0 +1,173 @@
+Writes:
+  description: An acknowledged write is durable. A batch is atomic within one shard group.
+  schemas:
+    SparseVector:
+      indices: {type: array, maxItems: 65536, items: {type: integer, minimum: 0, maximum: 4294967295}, example: [7]}
+      values: {type: array, maxItems: 65536, items: number, example: [0.5]}
+  shared:
+    - &binary {<<: *collection, dim: *dimension, vector_encoding: {type: string, enum: [float32, f32, float16, f16, fp16], default: float32}}
+    - &batchSize {type: integer, minimum: 1, maximum: $MAX_BATCH, example: 1}
+    - &records {<<: *binary, n_vectors: *batchSize, ids_encoding: {type: string, enum: [raw, range], default: raw}, ids_start~: {type: integer, minimum: 0}}
+  routes:
+    POST /add: &add
+      summary: Insert rows
+      description: The arrays must have equal length.
+      headers: *idempotent
+      body: {<<: *collection, ids: Ids, vectors: Vectors, fields~: {type: array, nullable: true, items: object|null, example: [{year: 2024}]}}
+      params: {ids: [Id]}
+    POST /upsert: {<<: *add, summary: Insert or replace rows}
+    POST /add_named_vectors:
+      summary: Attach named vectors to existing rows
+      headers: *idempotent
+      body: {<<: *collection, field_name: FieldName, ids: Ids, vectors: Vectors}
+      params: {field_name: string, ids: [Id]}
+    POST /add_sparse_vectors:
+      summary: Attach sparse vectors to existing rows
+      headers: *idempotent
+      body: {<<: *collection, ids: Ids, vectors: [SparseVector]}
+      params: {ids: [Id]}
+    POST /add_records_binary: &addRecords
+      summary: Insert binary records
+      description: The body has little-endian vectors, then one u64 id per row unless ids_encoding is range, then optional LDBF1 fields.
+      headers: *idempotent
+      query: *records
+      consumes: *octets
+      params: {ids~: [Id], n_vectors~: integer}
+    POST /upsert_records_binary: {<<: *addRecords, summary: Insert or replace binary records}
+    POST /add_binary_ids: &addIds {<<: *addRecords, query: {<<: *records, return_ids: *on}}
+    POST /upsert_binary: {<<: *addIds, summary: Insert or replace binary records}
+    POST /bulk_add_binary:
+      <<: *addRecords
+      summary: Insert binary vectors with generated ids
+      description: The body has n_vectors * dim little-endian values.
+      query: {<<: *binary, n_vectors: *batchSize, return_ids: *off}
+    POST /delete:
+      summary: Mark rows as deleted
+      description: Requires ids, where or both. With both, deletes the given ids that match.
+      headers: *idempotent
+      body: {<<: *collection, ids~: Ids, where~: Filter}
+      params: {status: string, deleted~: integer}
+    POST /restore: {summary: Undelete rows, headers: *idempotent, body: {<<: *collection, ids: Ids}, params: {status: string}}
+    POST /compact: {summary: Remove deleted rows permanently, body: *collection, params: {vectors_removed: integer}}
+
+Search:
+  description: Hits are ordered best first, and ties are ordered by id.
+  schemas:
+    Coverage: {partial: boolean, groups: integer, responded: integer, missing: [{group: string, reason: string}]}
+    Hits: &hits {ids: [Id], scores: [number|null], fields: [object|null]}
+  shared:
+    - &anySearch
+      <<: *read
+      where~: Filter
+      offset: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 0, description: The number of best hits to skip. The limit applies to its sum with k.}
+      allow_partial: {<<: *off, description: Skips unavailable shard groups. The header X-Lynse-Partial names them.}
+    - &topK {<<: *anySearch, k: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 10}, return_fields: *off}
+    - &dense {<<: *topK, nprobe: {type: integer, minimum: 0, default: 10, description: The minimum number of HNSW candidates.}}
+    - &vectorField {type: string, default: default}
+    - &single {<<: *dense, approx: *off, eps: {type: number, default: 0.0001}, vector_field: *vectorField}
+    - &text {type: string, maxLength: 65536, example: red shoes}
+    - &textFields {type: array, nullable: true, items: string, maxItems: 256}
+    - &ranked {items: {<<: *hits, k: integer, index: string|null, fusion~: string}, coverage~: Coverage}
+  routes:
+    POST /search:
+      summary: Find the nearest rows
+      body: {<<: *single, vector: Vector}
+      params: {items: {<<: *hits, k: integer, vector_field: string}, coverage~: Coverage}
+    POST /batch_search: {summary: Search with several vectors, body: {<<: *dense, vectors: Vectors}, params: {results: [Hits], coverage~: Coverage}}
+    POST /search_range:
+      summary: Find the rows within a threshold
+      body:
+        <<: *anySearch
+        vector: Vector
+        threshold: {type: number, example: 0.5, description: "The minimum inner product, or the maximum distance."}
+        max_results: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 1000}
+      params: {result: {ids: [Id], distances: [number|null]}, coverage~: Coverage}
+    POST /search_profile:
+      summary: Search and report the cost
+      body: {<<: *dense, vector: Vector}
+      params:
+        <<: *ranked
+        profile:
+          {index_path: string, total_vectors: integer|null, result_count: integer, filter_expression: string|null, filter_matches: integer|null,
+           scanned_vectors: integer|null, filter_us: integer, search_us: integer, total_us: integer}
+    POST /bm25_search: {summary: Search text with BM25, alias: /text_search, body: {<<: *topK, text: *text, text_fields~: *textFields}, params: *ranked}
+    POST /sparse_search: {summary: Search sparse vectors by inner product, body: {<<: *topK, vector: SparseVector}, params: *ranked}
+    POST /hybrid_search:
+      summary: Fuse a vector search and a text search
+      description: Requires vector, text or both.
+      body:
+        <<: *dense
+        vector~: Vector
+        text~: *text
+        text_fields~: *textFields
+        vector_field: *vectorField
+        fusion: {type: string, enum: [rrf, weighted], default: rrf}
+        vector_weight: {type: number, default: 1}
+        text_weight: {type: number, default: 1}
+        rrf_k: {type: number, default: 60}
+        candidate_limit~: {type: integer, minimum: 0, maximum: $MAX_TOP_K}
+      params: *ranked
+    POST /search_binary:
+      summary: Search with a binary vector
+      description: The response has a u32 count, u64 ids, f32 scores, a u32 length and the fields as JSON. Numbers are little-endian.
+      query: {<<: [*single, *binary]}
+      consumes: *octets
+      produces: *octets
+    POST /batch_search_binary:
+      summary: Search with several binary vectors
+      description: The response has a u32 query count, then one block per query as for /search_binary.
+      query: {<<: [*dense, *binary], n_queries: *batchSize}
+      consumes: *octets
+      produces: *octets
+
+Reads:
+  description: Reads include deleted rows that have not been compacted, unless a route says otherwise.
+  schemas:
+    Triple: {type: array, minItems: 3, maxItems: 3, items: [any], description: "The vectors, the ids and the fields, as three arrays of equal length."}
+  shared:
+    - &page
+      <<: *read
+      where~: Filter
+      filter_ids~: [Id]
+      include_deleted: *on
+      limit~: {type: integer, minimum: 1, maximum: $MAX_TOP_K, example: 100}
+      cursor~: {type: string, nullable: true, description: The next_cursor of the previous page.}
+    - &ends {<<: *read, n: {type: integer, minimum: 0, maximum: $MAX_TOP_K, default: 5}}
+  routes:
+    POST /query:
+      summary: Read the fields of matching rows
+      body: {<<: *page, return_ids_only: *off}
+      params: {result: [{anyOf: [object, Id]}], next_cursor~: string|null}
+    POST /query_vectors: {summary: Read matching rows with their vectors, body: *page, params: {result: Triple, next_cursor~: string|null}}
+    POST /read_by_only_id: {summary: Read rows by id, body: {<<: *read, id: {anyOf: [Id, Ids]}}, params: {item: Triple}}
+    POST /head: {summary: Read the first rows, body: *ends, params: {head: Triple}}
+    POST /tail: {summary: Read the last rows, body: *ends, params: {tail: Triple}}
+    GET /head_binary: &headBinary
+      summary: Read the first rows in binary form
+      description: The response has a u32 count, a u32 dimension, f32 vectors, u64 ids, a u32 length and the fields as JSON.
+      query: *ends
+      produces: *octets
+    GET /tail_binary: {<<: *headBinary, summary: Read the last rows in binary form}
+    POST /list_deleted_ids: {summary: List the deleted rows, body: *read, params: {ids: [Id]}}
+    POST /count: {summary: Count matching rows, body: {<<: *read, where~: Filter, include_deleted: *off}, params: {count: integer}}
+    POST /stats:
+      summary: Read a collection's statistics
+      body: *read
+      params: {stats: {n_vectors: integer, n_live: integer, n_tombstoned: integer, dimension: integer, index_mode: string, max_id: integer}}
+    POST /collection_shape: {summary: Read the row count and the dimension, body: *read, params: {shape: [integer]}}
+    POST /list_fields: {summary: List the field names, body: *read, params: {fields: [string]}}
+    POST /max_id: {summary: Read the highest id, body: *read, params: {max_id: integer}}
+    POST /is_id_exists: {summary: Check whether a row exists, body: {<<: *read, id: Id}, params: {is_id_exists: boolean}}
+
+Blobs:
+  description: A blob is a byte string of at most 64 MiB that a collection stores under a key.
+  schemas:
+    BlobKey: {type: string, minLength: 1, maxLength: 1024, example: model}
+  routes:
+    POST /write_blob: {summary: Store a blob, query: {<<: *collection, key: BlobKey}, consumes: *octets, params: {written: boolean}}
+    GET /read_blob:
+      summary: Read a blob or a part of it
+      query: {<<: *read, key: BlobKey, offset: {type: integer, minimum: 0, default: 0}, length~: {type: integer, minimum: 0}}
+      produces: *octets
+      otherResponses: {"204": {description: The blob is absent or empty.}}
+    POST /delete_blob: {summary: Delete a blob, body: {<<: *collection, key: BlobKey}, params: {deleted: boolean}}
