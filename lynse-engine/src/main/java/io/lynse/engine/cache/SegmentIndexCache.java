@@ -48,7 +48,7 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     static final Duration IDLE_MIN = Duration.ofMinutes(1);
 
-    /** The size of an entry and its key. Charging it limits the number of entries. */
+    /** The size of an entry without its key's parameters. It limits the number of entries. */
     static final long ENTRY_BYTES = 512;
 
     private static final int HEAP_DIVISOR = 8;
@@ -60,6 +60,7 @@ public final class SegmentIndexCache implements AutoCloseable {
     /** One index, or the record of a build without a result. Guarded by the cache's lock. */
     private static final class IndexEntry {
         final EntryId id;
+        final long fixedBytes;
         final boolean background;
         final CountDownLatch finished = new CountDownLatch(1);
         @Nullable Accountable index;
@@ -69,6 +70,7 @@ public final class SegmentIndexCache implements AutoCloseable {
 
         IndexEntry(EntryId id, boolean background) {
             this.id = id;
+            this.fixedBytes = ENTRY_BYTES + id.key.parameterBytes();
             this.background = background;
         }
 
@@ -248,7 +250,7 @@ public final class SegmentIndexCache implements AutoCloseable {
             if (previous != null) remove(previous);
             var entry = new IndexEntry(id, background);
             Map<SegmentIndexKey<?>, IndexEntry> entries = byCore.get(id.core);
-            if (entries == null || !tryReserve(entry, ENTRY_BYTES)) return null;
+            if (entries == null || !tryReserve(entry, entry.fixedBytes)) return null;
             entries.put(id.key, entry);
             return entry;
         }
@@ -282,8 +284,8 @@ public final class SegmentIndexCache implements AutoCloseable {
 
     private synchronized void finish(
             IndexEntry entry, @Nullable Accountable index, boolean retryable) {
-        bytes -= entry.bytes - ENTRY_BYTES;
-        entry.bytes = ENTRY_BYTES;
+        bytes -= entry.bytes - entry.fixedBytes;
+        entry.bytes = entry.fixedBytes;
         if (index != null && tryReserve(entry, index.ramBytesUsed())) entry.index = index;
         entry.retryable = retryable;
         boolean unused = entry.background && entry.index != null;

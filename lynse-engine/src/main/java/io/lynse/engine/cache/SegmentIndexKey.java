@@ -24,4 +24,9 @@ public interface SegmentIndexKey<T extends Accountable> {
      * @return the index, or null if this segment cannot have one
      */
     @Nullable T build(SegmentView segment, BuildMemory memory) throws IOException;
+
+    /** Returns the heap size of the parameters that a request supplied and this key retains. */
+    default long parameterBytes() {
+        return 0;
+    }
 }

@@ -7,9 +7,15 @@ import io.lynse.engine.memtable.SegmentView;
 
 import java.io.IOException;
 import java.util.List;
+import org.apache.lucene.util.RamUsageEstimator;
 
 /** Identifies the {@link FieldIndex} of one path. */
 public record FieldIndexKey(FieldPath path) implements SegmentIndexKey<FieldIndex> {
+
+    @Override
+    public long parameterBytes() {
+        return RamUsageEstimator.sizeOfCollection(path.keys());
+    }
 
     @Override
     public FieldIndex build(SegmentView segment, BuildMemory memory) throws IOException {

@@ -33,7 +33,7 @@ final class SegmentFilter {
     /** A filter is selective if at most 1/256 of the rows are candidates. */
     private static final int SELECTIVE_DIVISOR = 256;
 
-    /** The cache charges a fixed size for a key, so it must not receive long paths. */
+    /** A longer path is never indexed, so that keys do not use up the cache's budget. */
     private static final int PATH_CHARS_MAX = 128;
 
     private final Filter filter;

@@ -11,6 +11,7 @@ import io.lynse.error.LynseException;
 
 import java.io.IOException;
 import java.util.List;
+import org.apache.lucene.util.RamUsageEstimator;
 
 /**
  * Identifies the text index over one set of fields.
@@ -19,7 +20,6 @@ import java.util.List;
  */
 record TextIndexKey(List<String> fields) implements SegmentIndexKey<TextIndex> {
     static final int FIELDS_MAX = 256;
-    // The cache does not charge the size of its keys.
     private static final int NAME_CHARS_MAX = 16_384;
 
     TextIndexKey {
@@ -32,6 +32,11 @@ record TextIndexKey(List<String> fields) implements SegmentIndexKey<TextIndex> {
                                     .formatted(FIELDS_MAX, NAME_CHARS_MAX)));
         }
         fields = fields.stream().distinct().sorted().toList();
+    }
+
+    @Override
+    public long parameterBytes() {
+        return RamUsageEstimator.sizeOfCollection(fields);
     }
 
     @Override

@@ -9,6 +9,14 @@ import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
+import io.lynse.engine.fieldindex.FieldIndexKey;
+import io.lynse.engine.fieldindex.FieldPath;
+import io.lynse.engine.filter.FilteredRows;
+import io.lynse.engine.text.TextSearcher;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.text.TextQuery;
+import java.util.Collections;
+import org.apache.lucene.util.RamUsageEstimator;
 import io.lynse.model.Deadline;
 import io.lynse.model.field.Fields;
 
@@ -129,6 +137,25 @@ class SegmentIndexCacheTest {
         proceed.complete(true);
         awaitBackground();
         assertThat(cache.bytes()).isZero();
+    }
+
+    @Test
+    void longTextFieldNamesCountTowardTheBudget() throws IOException {
+        String name = "x".repeat(16_000);
+        new TextSearcher(cache)
+                .statistics(
+                        FilteredRows.all(view),
+                        new TextQuery("word", List.of(name), 1, false, null),
+                        RequestMemory.unbounded(),
+                        DEADLINE);
+        assertThat(cache.bytes()).isGreaterThan(name.length());
+    }
+
+    @Test
+    void deepPathsCountTowardTheBudget() {
+        var path = new FieldPath(Collections.nCopies(64, "x"));
+        assertThat(cache.getOrBuild(segment, new FieldIndexKey(path), DEADLINE)).isNotNull();
+        assertThat(cache.bytes()).isGreaterThan(RamUsageEstimator.sizeOfCollection(path.keys()));
     }
 
     private SegmentIndexKey<Accountable> sized(long bytes) {
