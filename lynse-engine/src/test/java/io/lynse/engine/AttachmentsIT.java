@@ -47,8 +47,10 @@ import io.lynse.model.field.Fields;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
+import io.lynse.storage.dataset.CollectionUnavailableException;
 import io.lynse.storage.dataset.RowChecksum;
 
+import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.util.FixedBitSet;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -311,6 +315,36 @@ class AttachmentsIT {
         }
     }
 
+    @Test
+    void anUpsertDoesNotGiveCorruptAttachmentsAValidHash() throws IOException {
+        try (Collection collection = open(ElementType.FLOAT32)) {
+            attach(collection, new AttachmentBatch.Named(add(collection, 1), "marker", vectors(1)));
+            collection.prepareCommit(new Lsn(lsn));
+            collection.finishCommit();
+        }
+        flipByteAfter("marker");
+        try (Collection collection = open(ElementType.FLOAT32, /* verifyOnOpenBytes= */ 0)) {
+            var upsert =
+                    new RowBatch(WriteKind.UPSERT, vectors(1), Ids.range(0, 1), FieldBlock.NONE);
+
+            assertThatThrownBy(() -> collection.write(next(), upsert, lsn))
+                    .isInstanceOf(CollectionUnavailableException.class)
+                    .hasCauseInstanceOf(CorruptIndexException.class);
+        }
+    }
+
+    private void flipByteAfter(String marker) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                byte[] content = Files.readAllBytes(file);
+                int found = new String(content, StandardCharsets.ISO_8859_1).indexOf(marker);
+                if (found < 0) continue;
+                content[found + marker.length()] ^= 1;
+                Files.write(file, content);
+            }
+        }
+    }
+
     private static void assertFlushedWithAttachments(Collection collection) throws IOException {
         try (ReadView view = collection.view()) {
             assertThat(view.memtables()).isEmpty();
@@ -326,6 +360,10 @@ class AttachmentsIT {
     }
 
     private Collection open(ElementType elements) {
+        return open(elements, Long.MAX_VALUE);
+    }
+
+    private Collection open(ElementType elements, long verifyOnOpenBytes) {
         return Collection.open(
                 directory,
                 new CollectionId(1),
@@ -336,7 +374,7 @@ class AttachmentsIT {
                 flushes,
                 null,
                 indexing,
-                Long.MAX_VALUE);
+                verifyOnOpenBytes);
     }
 
     private Ids add(Collection collection, int count) {

@@ -353,15 +353,13 @@ public final class Collection implements AutoCloseable {
      * are ignored. The evaluation has no deadline, so every member gets the same result. Throws the
      * same exceptions as {@link #write}.
      *
-     * @param where the condition, or null to match every row
      * @return the number of matching rows that had no tombstone before
      */
-    public long deleteMatching(Lsn lsn, Ids ids, @Nullable Condition where) {
+    public long deleteMatching(Lsn lsn, Ids ids, Condition where) {
         return state.apply(
                 lsn,
                 () -> {
-                    Predicate<byte[]> matches =
-                            where == null ? fields -> true : Filter.of(where).rowPredicate();
+                    Predicate<byte[]> matches = Filter.of(where).rowPredicate();
                     RowTable rows = state.rows();
                     return rows == null ? 0L : rows.deleteMatching(ids, matches);
                 });

@@ -177,7 +177,7 @@ final class RowTable {
      */
     Ids write(RowBatch batch, long clock) throws IOException {
         Ids ids = validateAndAssignIds(batch);
-        writeRows(batch, ids, 0, batch.count(), clock);
+        writeRows(batch, ids, clock);
         return ids;
     }
 
@@ -347,10 +347,9 @@ final class RowTable {
         return ids;
     }
 
-    private void writeRows(RowBatch batch, Ids ids, int from, int to, long clock)
-            throws IOException {
+    private void writeRows(RowBatch batch, Ids ids, long clock) throws IOException {
         MemorySegment vectors = MemorySegment.ofBuffer(batch.vectors().data());
-        for (int row = from; row < to; row++) {
+        for (int row = 0; row < batch.count(); row++) {
             writeRow(batch, ids, row, vectors, clock, batch.kind() == WriteKind.UPSERT);
         }
         counter.recordStamp(clock);
@@ -401,7 +400,9 @@ final class RowTable {
 
     private EncodedAttachments keptAttachments(Ids ids, int row) throws IOException {
         RowLocation found = locate(ids, row);
-        return found == null ? EncodedAttachments.NONE : found.attachments().copy();
+        if (found == null || found.attachments().isEmpty()) return EncodedAttachments.NONE;
+        found.verifiedVector(); // The copy gets a new hash, which would hide any corruption.
+        return found.attachments().copy();
     }
 
     /** Opens a memtable slot that overrides an existing row. The row keeps its order stamp. */

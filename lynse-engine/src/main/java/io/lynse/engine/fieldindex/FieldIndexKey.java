@@ -5,9 +5,10 @@ import io.lynse.engine.cache.SegmentIndexKey;
 import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.SegmentView;
 
+import org.apache.lucene.util.RamUsageEstimator;
+
 import java.io.IOException;
 import java.util.List;
-import org.apache.lucene.util.RamUsageEstimator;
 
 /** Identifies the {@link FieldIndex} of one path. */
 public record FieldIndexKey(FieldPath path) implements SegmentIndexKey<FieldIndex> {

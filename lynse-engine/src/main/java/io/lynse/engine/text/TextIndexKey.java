@@ -9,9 +9,10 @@ import io.lynse.engine.postings.InvertedIndexBuilder;
 import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 
+import org.apache.lucene.util.RamUsageEstimator;
+
 import java.io.IOException;
 import java.util.List;
-import org.apache.lucene.util.RamUsageEstimator;
 
 /**
  * Identifies the text index over one set of fields.
