@@ -82,6 +82,8 @@ public final class SegmentIndexCache implements AutoCloseable {
     private final long bytesMax;
     private final LongSupplier nanoClock;
     private final Set<EntryId> queued = ConcurrentHashMap.newKeySet();
+
+    @SuppressWarnings("ThreadPriorityCheck") // Only a hint. The single thread is the real limit.
     private final ThreadPoolExecutor executor =
             new ThreadPoolExecutor(
                     1,
@@ -94,6 +96,7 @@ public final class SegmentIndexCache implements AutoCloseable {
                             .priority(Thread.MIN_PRIORITY)
                             .name("lynse-segment-index")
                             .factory());
+
     private volatile boolean closed;
 
     // Guarded by this.
