@@ -92,7 +92,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Retries a write until it succeeds. It has enough rows to reach every group. */
-    private Cluster awaitWritable() {
+    public Cluster awaitWritable() {
         await().atMost(WRITABLE_TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(IOException.class)
