@@ -5,9 +5,11 @@ import shutil
 import sys
 import traceback
 
+import feature_checks
 import numpy as np
 import servers
 from lynse import VectorDBClient
+from method_coverage import uncalled_methods
 
 DIM = 8
 RETRYABLE = ("the cluster's metadata", "the cluster metadata", "this metadata owner ", "no metadata owner ", "the metadata owners have no quorum",
@@ -232,7 +234,7 @@ def a_second_client_sees_it_all(uri: str) -> None:
 
 
 CHECKS = (guide_snippet, integer_ids, generated_ids, text_ids_and_upserts, sessions, deletion, indexes_and_metrics, hnsw, filters, errors_are_clear,
-          a_second_client_sees_it_all)
+          a_second_client_sees_it_all, *feature_checks.CHECKS)
 
 
 def run(check, uri: str) -> None:
@@ -244,6 +246,25 @@ def run(check, uri: str) -> None:
             if not any(reason in str(undecided) for reason in RETRYABLE):
                 raise
     return check(uri)
+
+
+def run_all(name: str, uri: str) -> int:
+    """Runs every check against one server, and returns the number of failures."""
+    failures = 0
+    with uncalled_methods() as uncalled:
+        for check in CHECKS:
+            try:
+                run(check, uri)
+                print(f"ok      {name}: {check.__name__}")
+            except Exception:
+                failures += 1
+                print(f"FAILED  {name}: {check.__name__}")
+                traceback.print_exc(file=sys.stdout)
+    if uncalled:
+        print(f"FAILED  {name}: no check called {', '.join(sorted(uncalled.values()))}")
+        return failures + 1
+    print(f"ok      {name}: every public method of the client was called")
+    return failures
 
 
 def main() -> int:
@@ -261,16 +282,7 @@ def main() -> int:
         targets = [("one node", single.uri), ("coordinator", cluster[-1].uri)]
     for server in started:
         server.await_ready()
-    failures = 0
-    for name, uri in targets:
-        for check in CHECKS:
-            try:
-                run(check, uri)
-                print(f"ok      {name}: {check.__name__}")
-            except Exception:
-                failures += 1
-                print(f"FAILED  {name}: {check.__name__}")
-                traceback.print_exc(file=sys.stdout)
+    failures = sum(run_all(name, uri) for name, uri in targets)
     for server in started:
         server.process.terminate()
     for server in started:
