@@ -140,12 +140,12 @@ public sealed interface Decision {
                     onCollection(
                             image,
                             id,
-                            collection -> VectorFieldRules.create(image, collection, field));
+                            collection -> VectorFieldDecisions.create(image, collection, field));
             case Command.SetVectorFieldIndex set ->
                     onCollection(
                             image,
                             set.collection(),
-                            collection -> VectorFieldRules.setIndex(collection, set));
+                            collection -> VectorFieldDecisions.setIndex(collection, set));
             case Command.RaiseFormatLevel(int level) ->
                     level <= image.formatLevel()
                             ? noChange()

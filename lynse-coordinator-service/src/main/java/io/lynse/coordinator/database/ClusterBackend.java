@@ -52,7 +52,7 @@ public final class ClusterBackend {
                 new ClusterReads(catalog, reads),
                 new ClusterMaintenance(authority, catalog, collections, reads),
                 new ClusterVectorFields(
-                        catalog, collections, attachmentWrites, attachmentSearches, reads),
+                        catalog, collections, attachmentWrites, attachmentSearches, reads, gate),
                 new ClusterText(catalog, attachmentSearches),
                 new ClusterBlobs(catalog, attachmentWrites, pages),
                 new ClusterFilters(catalog, attachmentWrites, pages));

@@ -2,6 +2,7 @@ package io.lynse.coordinator.database;
 
 import io.lynse.coordinator.collection.CatalogLookup;
 import io.lynse.coordinator.collection.CollectionService;
+import io.lynse.coordinator.format.FormatGate;
 import io.lynse.coordinator.search.AttachmentSearchService;
 import io.lynse.coordinator.search.ReadService;
 import io.lynse.coordinator.write.AttachmentWriteService;
@@ -10,6 +11,7 @@ import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
+import io.lynse.model.FormatLevel;
 import io.lynse.model.Hits;
 import io.lynse.model.IdempotencyKey;
 import io.lynse.model.Query;
@@ -34,8 +36,14 @@ record ClusterVectorFields(
         CollectionService collections,
         AttachmentWriteService writes,
         AttachmentSearchService searches,
-        ReadService reads)
+        ReadService reads,
+        FormatGate gate)
         implements VectorFieldOperations {
+    @Override
+    public void requireSupport(Deadline deadline) {
+        gate.requireEverywhere(FormatLevel.ATTACHMENTS, deadline);
+    }
+
     @Override
     public List<VectorField> listVectorFields(CollectionName name) {
         return catalog.require(name).vectorFields();

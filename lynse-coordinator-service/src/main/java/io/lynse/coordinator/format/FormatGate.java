@@ -95,6 +95,11 @@ public final class FormatGate {
         if (authority.image().formatLevel() < level) record(level, deadline);
     }
 
+    /** Like {@link #requireForCommands}, for all groups. */
+    public void requireEverywhere(int level, Deadline deadline) {
+        requireForCommands(level, authority.image().groups().keySet(), deadline);
+    }
+
     private void requireMembers(int level, Set<ShardGroupId> targets, Deadline deadline) {
         Deadline wait = deadline.atMost(REPORT_WAIT);
         while (true) {

@@ -8,8 +8,8 @@ import io.lynse.model.attachment.VectorField;
 import java.util.Optional;
 
 /** Decides the commands that define named vector fields. */
-final class VectorFieldRules {
-    private VectorFieldRules() {}
+final class VectorFieldDecisions {
+    private VectorFieldDecisions() {}
 
     static Decision create(ClusterImage image, CollectionImage collection, VectorField field) {
         if (image.formatLevel() < FormatLevel.ATTACHMENTS) {

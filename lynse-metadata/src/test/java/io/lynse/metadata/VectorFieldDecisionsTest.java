@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-class VectorFieldRulesTest {
+class VectorFieldDecisionsTest {
     private static final CollectionId ONE = new CollectionId(1);
     private static final CollectionName DOCS = new CollectionName("db", "docs");
     private static final IndexMode L2 = IndexMode.parse("FLAT-L2").orElseThrow();
