@@ -2,6 +2,7 @@ package io.lynse.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lynse.error.LynseError;
 import io.lynse.model.ReadContext;
 
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -45,6 +47,7 @@ class CollectionRoutesIT {
     @BeforeEach
     void fill() {
         databases.coverage(null);
+        databases.failCounts(null);
         call("/create_database", "'drop_if_exists':true");
         call("/required_collection", "'dim':3");
         call(
@@ -232,6 +235,22 @@ class CollectionRoutesIT {
         assertThat(at(TestServer.params(response), "/coverage"))
                 .isEqualTo(
                         "{'groups':3,'missing':[{'group':'sg1','reason':'down'}],'partial':true,'responded':2}");
+    }
+
+    @Test
+    void profileOmitsTheCountsThatAGroupCannotServe() {
+        databases.failCounts(new LynseError.Unavailable("upgrade that node", Duration.ZERO));
+        JsonNode response = call("/search_profile", "'vector':[1,0,0],'where':'a'");
+        assertThat(at(response, "/items/ids")).isEqualTo("[1,3,4]");
+        assertThat(at(response, "/profile/total_vectors")).isEqualTo("4");
+        assertThat(at(response, "/profile/filter_matches")).isEqualTo("null");
+    }
+
+    @Test
+    void haversineIndexCanPrecedeTheFirstRow() {
+        call("/required_collection", "'drop_if_exists':true");
+        assertThat(send("/build_index", "'index_mode':'FLAT-HAVERSINE'").statusCode())
+                .isEqualTo(200);
     }
 
     @Test

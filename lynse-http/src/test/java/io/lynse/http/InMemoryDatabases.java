@@ -80,6 +80,7 @@ public final class InMemoryDatabases
     private @Nullable String unconfirmedReason;
     private @Nullable ReadContext lastRead;
     private ReadContext.@Nullable Coverage coverage;
+    private @Nullable LynseError countError;
 
     /**
      * Creates an empty instance.
@@ -113,6 +114,11 @@ public final class InMemoryDatabases
     /** Makes all later reads that allow a partial result report the given coverage. */
     synchronized void coverage(ReadContext.@Nullable Coverage reported) {
         coverage = reported;
+    }
+
+    /** Makes all later counts fail with the given error. */
+    synchronized void failCounts(@Nullable LynseError error) {
+        countError = error;
     }
 
     public Backend backend() {
@@ -500,6 +506,7 @@ public final class InMemoryDatabases
             ReadContext reading,
             Deadline deadline) {
         lastRead(reading);
+        if (countError != null) throw new LynseException(countError);
         return find(name).count(scope);
     }
 

@@ -1,5 +1,7 @@
 package io.lynse.http.search;
 
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.codec.JsonObject;
 import io.lynse.http.route.AllowsPartial;
@@ -118,6 +120,23 @@ final class ProfileController {
             Deadline deadline) {
         CollectionStats stats = backend.reads().stats(name, false, readContext, deadline);
         if (where == null) return new RowCounts(stats.rows(), null, stats.live(), 0);
+        try {
+            return countMatches(name, where, stats, memory, readContext, deadline);
+        } catch (LynseException failed) {
+            // Members of an older version serve the search, but not the count.
+            if (!(failed.error() instanceof LynseError.Unavailable
+                    || failed.error() instanceof LynseError.Overloaded)) throw failed;
+            return new RowCounts(stats.rows(), null, null, 0);
+        }
+    }
+
+    private RowCounts countMatches(
+            CollectionName name,
+            Condition where,
+            CollectionStats stats,
+            RequestMemory memory,
+            ReadContext readContext,
+            Deadline deadline) {
         long start = System.nanoTime();
         long matches =
                 backend.filters()

@@ -93,9 +93,12 @@ final class VectorFieldRules {
         return IndexMode.parse(text).orElseThrow(() -> invalidMode(text));
     }
 
-    /** Rejects a mode whose metric is not defined for the dimension. */
+    /**
+     * Rejects a mode whose metric is not defined for the dimension. A dimension of 0 is not set
+     * yet.
+     */
     static void requireDimension(IndexMode mode, int dimension) {
-        if (mode.metric() == Metric.HAVERSINE && dimension != 2) {
+        if (mode.metric() == Metric.HAVERSINE && dimension != 0 && dimension != 2) {
             throw RouteContext.invalid(
                     "index_mode",
                     "Invalid argument: index_mode: the Haversine metric requires dimension 2 as"
