@@ -202,6 +202,10 @@ final class SnapshotService {
                 "max_collection_vector_bytes",
                 settings.vectorBytesMax());
         source.verify(calls);
+        // The load would detect an outdated node only after it has dropped the target.
+        if (source instanceof SnapshotDataFile) {
+            backend.vectorFields().requireSupport(calls.deadline());
+        }
     }
 
     private static void requireWithin(

@@ -11,6 +11,7 @@ import io.lynse.http.backend.BlobOperations;
 import io.lynse.http.backend.CatalogOperations;
 import io.lynse.http.backend.FilterOperations;
 import io.lynse.http.backend.MaintenanceOperations;
+import io.lynse.http.backend.VectorFieldOperations;
 import io.lynse.http.backend.WriteOperations;
 import io.lynse.memory.RequestMemory;
 import io.lynse.model.CollectionInfo;
@@ -288,6 +289,20 @@ class SnapshotServiceTest {
     }
 
     @Test
+    void restoreKeepsTheTargetIfANodeIsOutdated() {
+        service.snapshotCollection(SOURCE, snapshot("a"));
+        List<Object> before = content(SOURCE);
+        hooks.put(
+                "requireSupport",
+                () -> fail(new LynseError.Unavailable("upgrade that node", Duration.ZERO)));
+        assertFails(
+                () -> service.restoreCollection(SOURCE, snapshot("a"), true),
+                LynseError.Unavailable.class,
+                "upgrade that node");
+        assertThat(content(SOURCE)).isEqualTo(before);
+    }
+
+    @Test
     void failedRestoreDropsThePartialCollection() {
         service.snapshotCollection(SOURCE, snapshot("a"));
         hooks.put("writeBlob", () -> fail(LynseError.invalid("key", "refused")));
@@ -494,7 +509,7 @@ class SnapshotServiceTest {
                         data,
                         data,
                         hooked(MaintenanceOperations.class),
-                        data,
+                        hooked(VectorFieldOperations.class),
                         data,
                         hooked(BlobOperations.class),
                         hooked(FilterOperations.class));
