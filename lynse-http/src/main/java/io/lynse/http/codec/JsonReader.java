@@ -102,6 +102,7 @@ public final class JsonReader {
     private void start() {
         started = true;
         JsonToken token = json.nextToken();
+        if (token == null) throw in.rejection("expected value");
         if (token != JsonToken.START_OBJECT) throw wrongType("a map");
     }
 

@@ -110,6 +110,7 @@ class JsonReaderTest {
                     arguments("", "EOF while parsing a value at line 1 column 0"),
                     arguments("   ", "EOF while parsing a value"),
                     arguments("nul", ""),
+                    arguments("\0", "expected value"),
                     arguments("[1]", "invalid type: sequence, expected a map"),
                     arguments("5 ", "invalid type: integer `5`, expected a map"),
                     arguments("{bad", ""),
