@@ -18,6 +18,13 @@ RETRY_SECONDS = 120
 
 # These routes can remove the seeded data, so the next route starts with a fresh copy.
 DESTRUCTIVE = re.compile(r"drop|delete|create|required|restore|import|compact|add|upsert|index")
+# Each route that reads a directory, with the route that writes one, and the key of the path.
+COPIES = {
+    "/restore_collection": ("/snapshot_collection", "snapshot_path"),
+    "/restore_database": ("/snapshot_database", "snapshot_path"),
+    "/import_collection": ("/export_collection", "export_path"),
+}
+
 previous_path: str | None = None
 
 
@@ -50,15 +57,39 @@ def seed() -> None:
 
 
 def redirect(values: dict[str, Any]) -> None:
-    """Rewrites seven of eight requests. The choice depends only on the request, so that a failure is reproducible."""
-    if zlib.crc32(ascii(values).encode()) % 8 == 0:
-        return
+    """Substitutes the seeded names, and gives vectors and parallel arrays the lengths that the server requires."""
     for key, seeded in SEEDED.items():
         if isinstance(values.get(key), str) and VALID_NAME.fullmatch(values[key]):
             values[key] = seeded
     for vector in [values.get("vector"), *(values["vectors"] if isinstance(values.get("vectors"), list) else [])]:
         if isinstance(vector, list) and vector:
             vector[:] = (vector * 2)[:2]
+    if isinstance(values.get("ids"), list) and isinstance(values.get("vectors"), list):
+        values["ids"] = values["ids"] or [1]
+        count = len(values["ids"])
+        for key in ("vectors", "fields"):
+            if isinstance(values.get(key), list):
+                values[key] = (values[key] * count)[:count]
+
+
+def satisfy_preconditions(path: str, values: dict[str, Any]) -> None:
+    """Gives a restore an existing source, and an insert ids that the seeded rows do not use."""
+    if path in COPIES:
+        writer, key = COPIES[path]
+        values[key] = writer.lstrip("/")
+    if path == "/add" and isinstance(values.get("ids"), list):
+        values["ids"] = [row + 100 if type(row) is int and 0 <= row < 100 else row for row in values["ids"]]
+
+
+def fit_binary_body(case: Any) -> None:
+    """Makes the request of a binary route describe one vector of the seeded dimension."""
+    data = getattr(case.body, "data", case.body)
+    if "dim" not in case.query or not isinstance(data, bytes):
+        return
+    case.query.update({"dim": 2, "n_vectors": 1, "n_queries": 1, "vector_encoding": "float32"})
+    has_id = "search" not in case.path and "bulk" not in case.path and case.query.get("ids_encoding") != "range"
+    size = 16 if has_id else 8
+    case.body = data.ljust(size, b"\0")[:size]
 
 
 def confine_paths(values: dict[str, Any]) -> None:
@@ -79,8 +110,17 @@ def before_call(context: Any, case: Any, kwargs: Any) -> None:
     global previous_path
     if previous_path is None or (case.path != previous_path and DESTRUCTIVE.search(previous_path)):
         seed()
+    if previous_path is None:
+        for writer, key in COPIES.values():
+            post(writer, NAMES | {key: writer.lstrip("/")})
     previous_path = case.path
-    for values in (case.body, case.query):
-        if isinstance(values, dict):
+    parts = [values for values in (case.body, case.query) if isinstance(values, dict)]
+    # One request in four stays as generated. The choice depends only on the request, so that a failure is reproducible.
+    if zlib.crc32(ascii(parts).encode()) % 4 != 0:
+        for values in parts:
             redirect(values)
-            confine_paths(values)
+            satisfy_preconditions(case.path, values)
+        if case.query:
+            fit_binary_body(case)
+    for values in parts:
+        confine_paths(values)
