@@ -3,13 +3,15 @@
 
 Usage: make_fixtures.py BUILT_RELEASE_CHECKOUT OUTPUT_FOLDER [ARCHIVE...]
 
-ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip or object-store.zip. The default is all of them.
+ARCHIVE is node.zip, cluster.zip, equal-nodes.zip, streams.zip, object-store.zip, attachments-node.zip or
+attachments-cluster.zip. The default is all of them.
 
 The script starts the release, writes rows, restarts it cleanly, writes more rows and kills it with SIGKILL. Each
 archive holds the resulting directories and expected.json, which lists requests and the release's responses.
 It needs Linux and the Python standard library.
 """
 
+import hashlib
 import json
 import random
 import struct
@@ -18,6 +20,7 @@ import sys
 import tempfile
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 import zipfile
 from collections.abc import Callable
@@ -37,6 +40,8 @@ EQUAL_NODE_PORTS = {"node-1": 8601, "node-2": 8602, "node-3": 8603}
 CLUSTER_PORT_OFFSET = 10
 DATABASE = "released"
 DIMENSION = 8
+FIELD_DIMENSION = 5
+SPARSE_INDICES = [0, 1, 7, 300, 70_000, 2**31, 2**32 - 1]
 GRAPH_ROWS_PER_GROUP = 2_200  # A node builds no graph for fewer than 2,048 rows.
 BLOCK_EVENTS = 250  # This many lines exceed the flush threshold of start_log_node, so they seal a block.
 ZSTD_MAGIC = bytes.fromhex("28b52ffd")
@@ -215,7 +220,7 @@ def mixed_ids(start: int, end: int) -> list[RowId]:
 
 
 class Workload:
-    """The writes that every fixture receives."""
+    """The writes for collections with and without HNSW graphs."""
 
     def __init__(self, port: int, groups: int) -> None:
         self.port = port
@@ -256,6 +261,137 @@ class Workload:
         return [listing, *(recorded for collection in collections for recorded in collection.record())]
 
 
+@dataclass
+class AttachmentCollection(Collection):
+    """A collection whose model includes sparse vectors, named vectors and blobs."""
+
+    named: dict[str, dict[RowId, list[float]]] = field(default_factory=dict)
+    sparse: dict[RowId, dict[int, float]] = field(default_factory=dict)
+    blobs: dict[str, bytes] = field(default_factory=dict)
+    attach_writes: list[Json] = field(default_factory=list)
+
+    def create_field(self, name: str, dtype: str) -> None:
+        self.call("/create_vector_field", field_name=name, dim=FIELD_DIMENSION, metric="ip", dtypes=dtype)
+        self.named[name] = {}
+
+    def attach_named(self, name: str, ids: list[RowId]) -> None:
+        self.named[name] |= {row_id: self.vector()[:FIELD_DIMENSION] for row_id in ids}
+        path, key = "/add_named_vectors", f"{name}-{len(self.attach_writes)}"
+        body = self.request(field_name=name, ids=ids, vectors=[self.named[name][i] for i in ids])
+        self.attach_writes.append(
+            {"path": path, "key": key, "request": body, "response": call(self.port, path, body, key)})
+
+    def attach_sparse(self, ids: list[RowId]) -> None:
+        for row_id in ids:
+            indices = sorted(self.random.sample(SPARSE_INDICES, 3))
+            self.sparse[row_id] = {index: self.random.randint(1, 255) / 256 for index in indices}
+        self.call("/add_sparse_vectors", ids=ids,
+                  vectors=[{"indices": list(self.sparse[i]), "values": list(self.sparse[i].values())} for i in ids])
+
+    def remove_sparse(self, row_id: RowId) -> None:
+        self.call("/add_sparse_vectors", ids=[row_id], vectors=[{"indices": [], "values": []}])
+        del self.sparse[row_id]
+
+    def delete_group(self, group: str) -> None:
+        self.call("/delete", where=f"\"group\" = '{group}'")
+        self.deleted |= {row_id for row_id, (_, fields) in self.rows.items() if fields["group"] == group}
+
+    def write_blob(self, key: str, size: int) -> None:
+        """The content repeats after 251 bytes, so it compresses well and consecutive chunks differ."""
+        self.blobs[key] = (self.random.randbytes(251) * (size // 251 + 1))[:size]
+        call(self.port, f"/write_blob?{self.blob_query(key)}", self.blobs[key])
+
+    def delete_blob(self, key: str) -> None:
+        self.call("/delete_blob", key=key)
+        self.blobs[key] = b""
+
+    def blob_query(self, key: str) -> str:
+        return urllib.parse.urlencode(self.request(key=key))
+
+    def record_search(self, path: str, scores: dict[RowId, float], **arguments: Any) -> Json:
+        """Records a search that returns every live row of `scores`, and verifies the result."""
+        recorded = exchange(self.port, path, self.request(k=len(self.rows), **arguments))
+        items = recorded["response"]["items"]
+        found = dict(zip(items["ids"], items["scores"], strict=True))
+        require(set(found) == set(scores) - self.deleted, f"{path} {arguments} returns other rows")
+        require(all(abs(score - scores[i]) < 1e-5 for i, score in found.items()), f"{path} returns other scores")
+        return recorded
+
+    def record_attachments(self) -> list[Json]:
+        """Verifies the attached vectors and the blobs against the model, and returns the reads."""
+        reads = [exchange(self.port, "/list_vector_fields", self.request())]
+        for name, vectors in self.named.items():
+            query = self.vector()[:FIELD_DIMENSION]
+            scores = {i: sum(a * b for a, b in zip(query, vector, strict=True)) for i, vector in vectors.items()}
+            reads.append(self.record_search("/search", scores, vector=query, vector_field=name))
+        weights = {index: self.random.randint(1, 255) / 256 for index in SPARSE_INDICES}
+        scores = {i: sum(weights[index] * value for index, value in v.items()) for i, v in self.sparse.items()}
+        reads.append(self.record_search(
+            "/sparse_search", scores, vector={"indices": list(weights), "values": list(weights.values())}))
+        for key, content in self.blobs.items():
+            query_string = self.blob_query(key)
+            require(send(self.port, f"/read_blob?{query_string}") == content, f"the blob {key} has other bytes")
+            reads.append({"path": "/read_blob", "query": query_string, "sha256": hashlib.sha256(content).hexdigest()})
+        return reads
+
+    def record(self) -> list[Json]:
+        # The retried writes come last, because they would replace lost vectors.
+        return self.record_attachments() + super().record() + self.attach_writes
+
+
+class AttachmentWorkload:
+    """Writes each log entry type of format version 5, both before and after the last checkpoint."""
+
+    def __init__(self, port: int) -> None:
+        self.port = port
+        self.collection = AttachmentCollection(port, "attachments")
+        self.generated = Collection(port, "generated")
+
+    def write_flushed_part(self) -> None:
+        call(self.port, "/create_database", {"database_name": DATABASE})
+        self.generated.create("float32")
+        self.generated.add_with_generated_ids(5)
+        collection = self.collection
+        collection.create("float32")
+        collection.write("/add", mixed_ids(0, 40))
+        collection.create_field("named32", "float32")
+        collection.create_field("named16", "float16")
+        collection.attach_named("named32", mixed_ids(0, 20))
+        collection.attach_named("named16", mixed_ids(10, 30))
+        collection.attach_sparse(mixed_ids(5, 25))
+        collection.delete_group("g1")
+        for key, size in {"Größe/八": 100, "three-chunks": 140_000, "shortened": 70_000, "deleted-early": 10,
+                          "deleted-late": 10}.items():
+            collection.write_blob(key, size)
+        collection.delete_blob("deleted-early")
+
+    def write_unflushed_part(self) -> None:
+        collection = self.collection
+        collection.write("/add", mixed_ids(40, 50))
+        collection.write("/upsert", mixed_ids(12, 14))  # These rows keep their attached vectors.
+        collection.create_field("log_only", "float16")
+        collection.call("/build_vector_field_index", field_name="named32", index_mode="HNSW-IP")
+        for name in collection.named:
+            collection.attach_named(name, mixed_ids(35, 45))
+        collection.attach_sparse(mixed_ids(20, 45))
+        collection.remove_sparse(6)
+        collection.delete_group("g2")
+        collection.write_blob("log-only", 70_000)
+        collection.write_blob("shortened", 50)
+        collection.delete_blob("deleted-late")
+
+    def write_snapshot(self) -> Json:
+        """Writes a collection snapshot, and returns the reads that a restored collection must reproduce."""
+        collection = self.collection
+        collection.call("/snapshot_collection", snapshot_path="released")
+        rows = [exchange(self.port, path, collection.request()) for path in ("/query_vectors", "/list_deleted_ids")]
+        return {"exchanges": rows + collection.record_attachments()}
+
+    def record(self) -> list[Json]:
+        listing = exchange(self.port, "/show_collections", {"database_name": DATABASE})
+        return [listing, *self.collection.record(), *self.generated.record()]
+
+
 def lucene_commits(folder: Path) -> set[Path]:
     return set(folder.glob("**/collections/*/segments_*"))
 
@@ -267,13 +403,17 @@ def shard_node_state(name: str, port: int) -> Json:
     return {"port": port, "linked_rows": linked, "last_lsn": metric(port, "lynse_last_lsn")}
 
 
+def graphless_node_state(_name: str, port: int) -> Json:
+    return {"port": port, "linked_rows": 0, "last_lsn": metric(port, "lynse_last_lsn")}
+
+
 def equal_node_state(name: str, port: int) -> Json:
     members = metric(port, "lynse_host_members_running")
     require(members > 0, f"{name} hosts no member")
     return {"port": port, "members": members, "last_lsn_sum": metric(port, "lynse_member_last_lsn")}
 
 
-def finish(servers: Servers, workload: Workload, ports: dict[str, int], archive: Path,
+def finish(servers: Servers, workload: Workload | AttachmentWorkload, ports: dict[str, int], archive: Path,
            node_state: Callable[[str, int], Json] = shard_node_state, **more: Any) -> None:
     """Writes the rows that stay in the log, kills the servers and archives their directories."""
     folder = servers.folder
@@ -310,7 +450,34 @@ def make_node(servers: Servers, archive: Path) -> None:
     finish(servers, workload, {"node": NODE_PORT}, archive)
 
 
+def make_attachments_node(servers: Servers, archive: Path) -> None:
+    def start() -> None:
+        servers.start(NODE_PORT, "--data-dir", "node")
+        servers.await_ready()
+
+    workload = AttachmentWorkload(NODE_PORT)
+    start()
+    workload.write_flushed_part()
+    snapshot = workload.write_snapshot()
+    servers.stop()
+    start()
+    finish(servers, workload, {"node": NODE_PORT}, archive, graphless_node_state, snapshot=snapshot)
+
+
 def make_cluster(servers: Servers, archive: Path) -> None:
+    def graphs_built() -> bool:
+        return all(metric(port, "lynse_index_linked_rows") >= 2 * 2_048 for port in SHARD_PORTS.values())
+
+    write_cluster(servers, archive, Workload(COORDINATOR_PORT, groups=2), shard_node_state,
+                  before_restart=lambda: wait_until("every member has its graphs", graphs_built))
+
+
+def make_attachments_cluster(servers: Servers, archive: Path) -> None:
+    write_cluster(servers, archive, AttachmentWorkload(COORDINATOR_PORT), graphless_node_state)
+
+
+def write_cluster(servers: Servers, archive: Path, workload: Workload | AttachmentWorkload,
+                  node_state: Callable[[str, int], Json], before_restart: Callable[[], None] = lambda: None) -> None:
     primary, replica, other = (uri(port) for port in SHARD_PORTS.values())
     (servers.folder / "cluster.json").write_text(json.dumps({
         "shard_groups": [{"name": "sg0", "primary": primary, "replicas": [replica]}, {"name": "sg1", "primary": other}],
@@ -331,20 +498,16 @@ def make_cluster(servers: Servers, archive: Path) -> None:
         servers.await_ready()
         wait_until("the replica is in sync", in_sync)
 
-    def graphs_built() -> bool:
-        return all(metric(port, "lynse_index_linked_rows") >= 2 * 2_048 for port in SHARD_PORTS.values())
-
-    workload = Workload(COORDINATOR_PORT, groups=2)
     start()
     workload.write_flushed_part()
-    wait_until("every member has its graphs", graphs_built)
+    before_restart()
     coordinator = servers.running.pop(COORDINATOR_PORT)  # Stops first, so that it promotes no replica.
     coordinator.terminate()
     coordinator.wait(TIMEOUT_SECONDS)
     servers.stop()
     start()
     require(len(list(servers.folder.glob("*/metadata/*/sm/*.md5"))) >= 3, "a node has no Raft snapshot")
-    finish(servers, workload, SHARD_PORTS, archive, cluster_id=info()["cluster_id"])
+    finish(servers, workload, SHARD_PORTS, archive, node_state, cluster_id=info()["cluster_id"])
 
 
 def make_equal_nodes(servers: Servers, archive: Path) -> None:
@@ -534,7 +697,8 @@ def make_object_store(servers: Servers, archive: Path) -> None:
 
 def main() -> None:
     makers = {"node.zip": make_node, "cluster.zip": make_cluster, "equal-nodes.zip": make_equal_nodes,
-              "streams.zip": make_streams, "object-store.zip": make_object_store}
+              "streams.zip": make_streams, "object-store.zip": make_object_store,
+              "attachments-node.zip": make_attachments_node, "attachments-cluster.zip": make_attachments_cluster}
     names = sys.argv[3:] or list(makers)
     if len(sys.argv) < 3 or not set(names) <= set(makers):
         sys.exit(__doc__)

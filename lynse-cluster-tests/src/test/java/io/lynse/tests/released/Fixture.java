@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.model.RequestDigest;
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.tests.inprocess.Server;
 
 import tools.jackson.databind.JsonNode;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -46,6 +49,9 @@ record Fixture(Path root, JsonNode expected) {
 
     /** The format versions that have an archive of a node with an object store. */
     static final List<String> OBJECT_STORE_VERSIONS = List.of("v4");
+
+    /** The format versions that have a node and a cluster with attached vectors and blobs. */
+    static final List<String> ATTACHMENT_VERSIONS = List.of("v5");
 
     private static final String DATABASE = "released";
     private static final int DIMENSION = 8;
@@ -106,6 +112,8 @@ record Fixture(Path root, JsonNode expected) {
         assertThat(node.metric("lynse_last_lsn"))
                 .as(name)
                 .isGreaterThanOrEqualTo(released.get("last_lsn").asLong());
+        // A node without graphs does not export the index metrics.
+        if (released.get("linked_rows").asLong() == 0) return;
         assertThat(node.metric("lynse_index_linked_rows"))
                 .as(name)
                 .isGreaterThanOrEqualTo(
@@ -127,6 +135,10 @@ record Fixture(Path root, JsonNode expected) {
         assertThat(exchanges).isNotEmpty();
         for (JsonNode exchange : exchanges) {
             String path = exchange.get("path").asString();
+            if (path.equals("/read_blob")) {
+                assertSameBlob(api, exchange);
+                continue;
+            }
             var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
             if (exchange.has("key")) headers.put("Idempotency-Key", exchange.get("key").asString());
             String description = path + " " + exchange.get("request");
@@ -144,6 +156,15 @@ record Fixture(Path root, JsonNode expected) {
                             .path(path.startsWith("/api/v1/") ? "data" : "params");
             assertContains(response, exchange.get("response"), description, "");
         }
+    }
+
+    private static void assertSameBlob(Api api, JsonNode exchange) throws IOException {
+        String target = "/read_blob?" + exchange.required("query").asString();
+        ApiResponse response = api.get(target);
+        assertThat(response.status()).as(target).isIn(200, 204);
+        assertThat(HexFormat.of().formatHex(RequestDigest.sha256().digest(response.body())))
+                .as("SHA-256 of %s", target)
+                .isEqualTo(exchange.required("sha256").asString());
     }
 
     /** Verifies that a response contains the expected value. Objects may have additional keys. */

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 
 /** Opens the data directory of a released single node. */
@@ -37,6 +38,41 @@ class ReleasedNodeIT {
             fixture.assertNewRows(restarted.api());
             fixture.assertSameResponses(
                     restarted.api(), Set.of("/query", "/list_deleted_ids")::contains);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#ATTACHMENT_VERSIONS")
+    void attachedVectorsAndBlobsOpenAndTheirSnapshotRestores(String version) throws IOException {
+        Fixture fixture = Fixture.unpack(version, "attachments-node.zip", tempDir);
+        Path directory = tempDir.resolve("node");
+        Files.delete(directory.resolve("node.place"));
+
+        try (Server node = Server.node(directory)) {
+            fixture.assertRecovered("node", node);
+            fixture.assertSameResponses(node.api(), _ -> true);
+            fixture.writeNewRows(node.api());
+        }
+        try (Server restarted = Server.node(directory)) {
+            fixture.assertNewRows(restarted.api());
+            fixture.assertSameResponses(
+                    restarted.api(),
+                    Set.of("/list_vector_fields", "/sparse_search", "/read_blob")::contains);
+
+            restarted
+                    .api()
+                    .call(
+                            "/restore_collection",
+                            Map.of(
+                                    "database_name",
+                                    "released",
+                                    "collection_name",
+                                    "attachments",
+                                    "snapshot_path",
+                                    "released",
+                                    "overwrite",
+                                    true));
+            fixture.at("snapshot").assertSameResponses(restarted.api(), _ -> true);
         }
     }
 
