@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lynse.testkit.http.Api;
 import io.lynse.tests.inprocess.Server;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
 class ReleasedClusterIT {
 
     private static final int LOCK_PORT = 8599;
-    private static final Set<String> METADATA_PATHS = Set.of("/show_collections", "/index_mode");
+    private static final Set<String> METADATA_PATHS =
+            Set.of("/show_collections", "/index_mode", "/list_vector_fields");
 
     @TempDir Path tempDir;
     private final List<Server> running = new ArrayList<>();
@@ -47,7 +49,17 @@ class ReleasedClusterIT {
     @ParameterizedTest
     @FieldSource("io.lynse.tests.released.Fixture#VERSIONS")
     void aClusterOpensFromItsDirectories(String version) throws IOException {
-        Fixture fixture = Fixture.unpack(version, "cluster.zip", tempDir);
+        open(Fixture.unpack(version, "cluster.zip", tempDir));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @FieldSource("io.lynse.tests.released.Fixture#ATTACHMENT_VERSIONS")
+    void aClusterWithVectorFieldsOpensFromItsDirectories(String version) throws IOException {
+        open(Fixture.unpack(version, "attachments-cluster.zip", tempDir));
+    }
+
+    private void open(Fixture fixture) throws IOException {
         String host = fixture.expected().required("host").asString();
         try (ServerSocket _ = fixture.lock(LOCK_PORT)) {
             try {
