@@ -13,6 +13,8 @@ import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.PageReader;
 import io.lynse.engine.read.RowReader;
 import io.lynse.engine.row.RowCounts;
+import io.lynse.engine.search.ApproximateIndex;
+import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.BatchPlan;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.ScanCost;
@@ -61,6 +63,7 @@ final class CollectionReader {
     private final ViewRunner views;
     private final OpenCollections collections;
     private final Searcher searcher;
+    private final ApproximateIndexes approximateIndexes;
     private final QuantizedVectorCache quantizedVectors;
     private final SegmentIndexCache indexes;
     private final NamedVectorSearcher namedVectors;
@@ -71,6 +74,7 @@ final class CollectionReader {
         this.views = views;
         this.collections = collections;
         this.searcher = resources.searcher;
+        this.approximateIndexes = resources.approximateIndexes;
         this.quantizedVectors = resources.quantizedVectors;
         this.indexes = resources.segmentIndexes;
         this.namedVectors = resources.namedVectors;
@@ -90,7 +94,7 @@ final class CollectionReader {
                     return searcher.search(
                                     views.scope(view, query.options().where(), memory, deadline),
                                     metric(info, query.options()),
-                                    collections.get(id).index(),
+                                    index(info, query.options()),
                                     one,
                                     query.options(),
                                     memory)
@@ -173,6 +177,15 @@ final class CollectionReader {
         return Objects.requireNonNullElse(options.metric(), info.metric());
     }
 
+    private @Nullable ApproximateIndex index(CollectionInfo info, Query.Options options) {
+        CollectionRecord record = views.record(info.id());
+        return approximateIndexes.select(
+                record.info().indexMode(),
+                record.indexParameters(),
+                metric(info, options),
+                options);
+    }
+
     List<Hits> batchSearch(
             CollectionId id,
             Vectors queries,
@@ -199,7 +212,7 @@ final class CollectionReader {
                                 searcher.search(
                                         scope,
                                         metric(info, options),
-                                        collections.get(id).index(),
+                                        index(info, options),
                                         block,
                                         options,
                                         memory));

@@ -6,6 +6,7 @@ import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.named.NamedVectorSearcher;
+import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.Searcher;
@@ -30,6 +31,7 @@ public final class EngineResources implements AutoCloseable {
     final ComputePool searchPool;
     final QuantizedVectorCache quantizedVectors;
     final Searcher searcher;
+    final ApproximateIndexes approximateIndexes;
     final NamedVectorSearcher namedVectors;
     final SegmentIndexCache segmentIndexes =
             new SegmentIndexCache(SegmentIndexCache.defaultBytesMax());
@@ -65,6 +67,7 @@ public final class EngineResources implements AutoCloseable {
                         settings.kernels()
                                 ? settings.quantization()
                                 : settings.quantization().disabled());
+        approximateIndexes = new ApproximateIndexes();
         searcher =
                 new Searcher(
                         searchPool,

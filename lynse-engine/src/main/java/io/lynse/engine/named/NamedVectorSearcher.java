@@ -152,6 +152,7 @@ public final class NamedVectorSearcher {
                 searcher.scan(
                         part,
                         quantized == null ? null : quantized.vectors(),
+                        null,
                         selected == null ? null : part.ordinalsOf(selected),
                         metric,
                         new Query(

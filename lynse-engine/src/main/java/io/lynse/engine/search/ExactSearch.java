@@ -2,7 +2,6 @@ package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.Distances;
-import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.FlatScanner;
 import io.lynse.engine.index.kernels.ScanKernel;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -17,7 +16,6 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
 
-import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +65,7 @@ final class ExactSearch {
      *
      * @param queries vectors with the view's dimension
      * @param k the number of results per query, at least 1
-     * @param beam the number of candidates to take from each segment's graph, or 0 to scan all rows
+     * @param index selects the candidates, or null to scan all rows
      * @return the results of each query in order, best first
      */
     List<List<TopRows.Hit>> run(
@@ -75,6 +73,7 @@ final class ExactSearch {
             Metric metric,
             float[][] queries,
             int k,
+            @Nullable ApproximateIndex index,
             int beam,
             OptionalDouble threshold)
             throws IOException {
@@ -84,34 +83,20 @@ final class ExactSearch {
         }
         for (SearchedPart part : SearchedPart.of(filteredRows)) {
             if (part.size() == 0) continue;
-            QueryScan[] toScan =
-                    beam > 0
-                                    && part.prefersGraph(beam)
-                                    && part.part() instanceof SegmentView segment
-                                    && GraphSearch.hasGraph(segment.reader(), metric)
-                            ? searchGraph(segment, part, metric, scans, k, beam)
-                            : scans;
+            QueryScan[] toScan = index == null ? scans : searchIndex(index, part, scans, k, beam);
             if (toScan.length > 0) scan(part, () -> quantized(part), metric, toScan, k);
         }
         return Arrays.stream(scans).map(scan -> scan.top.bestFirst()).toList();
     }
 
-    /** Searches the segment's graph and returns the queries that must fall back to a scan. */
-    private static QueryScan[] searchGraph(
-            SegmentView segment,
-            SearchedPart part,
-            Metric metric,
-            QueryScan[] scans,
-            int k,
-            int beam)
+    /** Scores the index's candidates and returns the queries that must fall back to a scan. */
+    private static QueryScan[] searchIndex(
+            ApproximateIndex index, SearchedPart part, QueryScan[] scans, int k, int beam)
             throws IOException {
         var toScan = new ArrayList<QueryScan>();
-        VectorRows rows = segment.rows();
-        Bits accepted = part.bits();
+        VectorRows rows = part.part().rows();
         for (QueryScan scan : scans) {
-            int[] candidates =
-                    GraphSearch.candidates(
-                            segment.reader(), scan.query, beam, k, accepted, part.size());
+            int[] candidates = index.candidates(part, scan.query, k, beam);
             if (candidates == null) {
                 toScan.add(scan);
                 continue;
@@ -120,9 +105,9 @@ final class ExactSearch {
                 if (part.accepts(doc)) scan.score(part, rows, doc);
             }
             // Duplicates come last: a large group is read only if its score is among the best k.
-            double tolerance = GraphSearch.duplicateTolerance(metric, segment.dimension());
+            double tolerance = index.duplicateTolerance(scan.query.length);
             for (int doc : candidates) {
-                IntStream duplicates = GraphSearch.duplicatesOf(segment.reader(), doc);
+                IntStream duplicates = index.duplicatesOf(part.part(), doc);
                 if (duplicates == null || !scan.isCompetitive(rows.vector(doc), tolerance)) {
                     continue;
                 }
@@ -138,16 +123,17 @@ final class ExactSearch {
 
     /** Returns the best rows of a single part, best first. See {@link Searcher#scan}. */
     List<TopRows.Hit> scan(
-            SearchedPart part, @Nullable SegmentVectors quantized, Metric metric, Query query)
+            SearchedPart part,
+            @Nullable SegmentVectors quantized,
+            @Nullable ApproximateIndex index,
+            Metric metric,
+            Query query)
             throws IOException {
         int k = query.options().k();
         var top = new TopRows(metric, k, query.options().threshold());
-        scan(
-                part,
-                () -> quantized,
-                metric,
-                new QueryScan[] {new QueryScan(metric, query.vector(), top)},
-                k);
+        QueryScan[] scans = {new QueryScan(metric, query.vector(), top)};
+        if (index != null) scans = searchIndex(index, part, scans, k, query.options().beam());
+        if (scans.length > 0) scan(part, () -> quantized, metric, scans, k);
         return top.bestFirst();
     }
 

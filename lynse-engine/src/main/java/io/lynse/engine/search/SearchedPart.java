@@ -1,7 +1,6 @@
 package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
-import io.lynse.engine.index.hnsw.GraphSearch;
 import io.lynse.engine.index.kernels.AcceptRows;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
@@ -22,14 +21,11 @@ import java.util.stream.IntStream;
  * @param selected the rows that match the filter, or null if there is no filter
  * @param size an upper bound for the number of rows that may be returned
  */
-record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet selected, int size)
+public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet selected, int size)
         implements AcceptRows {
 
     /** Scoring one row individually takes as long as scanning this many. */
     private static final int ROWS_PER_SCORE = 10;
-
-    /** Visiting one graph node takes as long as scanning this many rows. */
-    private static final int ROWS_PER_VISIT = 15;
 
     static List<SearchedPart> of(FilteredRows filteredRows) {
         List<ViewPart> parts = filteredRows.view().parts();
@@ -58,7 +54,7 @@ record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet select
     }
 
     /** Returns the first accepted row at or after {@code from}, or -1 if there is none. */
-    int next(int from) {
+    public int next(int from) {
         for (int row = from; row < part.size(); row++) {
             if (selected != null) row = selected.nextSetBit(row);
             if (row == DocIdSetIterator.NO_MORE_DOCS) return -1;
@@ -68,20 +64,12 @@ record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet select
     }
 
     /** Returns whether scoring the selected rows individually is faster than a full scan. */
-    boolean isSparse() {
+    public boolean isSparse() {
         return selected != null && (long) size * ROWS_PER_SCORE < part.size();
     }
 
-    /**
-     * Returns whether a graph search is faster than a scan. The more selective the filter, the more
-     * nodes a graph search must visit.
-     */
-    boolean prefersGraph(int beam) {
-        return selected == null || size > GraphSearch.expectedVisits(beam) * ROWS_PER_VISIT;
-    }
-
-    /** Returns the accepted rows for a graph search, or null if all rows are accepted. */
-    @Nullable Bits bits() {
+    /** Returns the accepted rows, or null if all rows are accepted. */
+    public @Nullable Bits bits() {
         if (selected == null && part instanceof SegmentView segment && segment.isAllLive()) {
             return null;
         }

@@ -2,7 +2,6 @@ package io.lynse.engine.search;
 
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.hnsw.GraphSearch;
-import io.lynse.engine.index.hnsw.HnswIndex;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.index.kernels.SegmentVectors;
 import io.lynse.engine.memtable.MemtableView;
@@ -32,10 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/**
- * Runs queries against one view. HNSW modes use the graphs, and all other index modes use exact
- * search. Thread-safe.
- */
+/** Runs queries against one view. Thread-safe. */
 public final class Searcher {
 
     /**
@@ -62,7 +58,7 @@ public final class Searcher {
      * Runs the queries and waits for the results. The caller must keep the view retained.
      *
      * @param filteredRows the rows that may be returned
-     * @param index the index whose graphs may be used, or null to scan all rows
+     * @param index selects the candidates, or null to scan all rows
      * @param queries vectors with finite components and the view's dimension
      * @param memory charged for the fields of the results
      * @return one result per query, in order
@@ -71,7 +67,7 @@ public final class Searcher {
     public List<Hits> search(
             FilteredRows filteredRows,
             Metric metric,
-            @Nullable HnswIndex index,
+            @Nullable ApproximateIndex index,
             float[][] queries,
             Query.Options options,
             RequestMemory memory) {
@@ -80,10 +76,9 @@ public final class Searcher {
             return Arrays.stream(queries).map(query -> Hits.NONE).toList();
         }
         view.recordScan(queries.length);
-        int beam = beam(metric, index, options);
         int taskCount =
                 Math.clamp(
-                        beam > 0 ? queries.length : queries.length / QUERIES_PER_SCAN,
+                        index != null ? queries.length : queries.length / QUERIES_PER_SCAN,
                         1,
                         pool.threads());
         var tasks = new ArrayList<Callable<List<Hits>>>(taskCount);
@@ -91,7 +86,7 @@ public final class Searcher {
             int from = (int) ((long) queries.length * task / taskCount);
             int to = (int) ((long) queries.length * (task + 1) / taskCount);
             float[][] taskQueries = Arrays.copyOfRange(queries, from, to);
-            tasks.add(() -> runQueries(filteredRows, metric, taskQueries, options, beam, memory));
+            tasks.add(() -> runQueries(filteredRows, metric, taskQueries, options, index, memory));
         }
         return pool.invokeAll(tasks).stream().flatMap(List::stream).toList();
     }
@@ -106,13 +101,16 @@ public final class Searcher {
      * {@link #search}.
      *
      * @param quantized the quantized form of the vectors, or null if there is none
+     * @param index selects the candidates, or null to scan all rows
      * @param selected the rows that may be returned, or null for all
-     * @param query the vector, the threshold and k, which is at least 1. Other options are ignored.
+     * @param query the vector, the threshold, the beam and k, which is at least 1. Other options
+     *     are ignored.
      * @param found receives at most k rows, in row order
      */
     public void scan(
             VectorPart vectors,
             @Nullable SegmentVectors quantized,
+            @Nullable ApproximateIndex index,
             @Nullable FixedBitSet selected,
             Metric metric,
             Query query,
@@ -121,7 +119,11 @@ public final class Searcher {
         var best =
                 new ArrayList<>(
                         exact.scan(
-                                SearchedPart.of(vectors, 0, selected), quantized, metric, query));
+                                SearchedPart.of(vectors, 0, selected),
+                                quantized,
+                                index,
+                                metric,
+                                query));
         best.sort(Comparator.comparingInt(TopRows.Hit::row));
         for (TopRows.Hit hit : best) found.accept(hit.row(), hit.score());
     }
@@ -139,23 +141,12 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    /**
-     * Returns the number of candidates to take from each graph, or 0 to scan all rows. A threshold
-     * search can have many hits, so it is always exact.
-     */
-    private static int beam(Metric metric, @Nullable HnswIndex index, Query.Options options) {
-        if (index == null || index.graph().metric() != metric || options.threshold().isPresent()) {
-            return 0;
-        }
-        return Math.max(options.k(), Math.max(options.beam(), index.beam()));
-    }
-
     private List<Hits> runQueries(
             FilteredRows filteredRows,
             Metric metric,
             float[][] queries,
             Query.Options options,
-            int beam,
+            @Nullable ApproximateIndex index,
             RequestMemory memory)
             throws IOException {
         ReadView view = filteredRows.view();
@@ -168,7 +159,8 @@ public final class Searcher {
                                     metric,
                                     queries,
                                     options.k(),
-                                    beam,
+                                    index,
+                                    options.beam(),
                                     options.threshold())) {
                         results.add(hits(view, found, options.withFields(), memory));
                     }

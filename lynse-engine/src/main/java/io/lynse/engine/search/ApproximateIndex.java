@@ -1,0 +1,52 @@
+package io.lynse.engine.search;
+
+import io.lynse.engine.memtable.VectorPart;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.stream.IntStream;
+
+/**
+ * Selects candidate rows of a part for a query. The search computes the exact score of each
+ * candidate, so an index affects which rows are found but never their scores. {@link
+ * ApproximateIndexes} chooses the implementation. Thread-safe.
+ */
+public interface ApproximateIndex {
+
+    /**
+     * Returns the candidates in ascending order, each row once, or null if the part should be
+     * scanned: the index is not built, a scan is faster, or the index found too few rows.
+     * Candidates that the part does not accept are ignored.
+     *
+     * @param query a vector with finite components and the part's dimension
+     * @param k the number of results, at least 1
+     * @param beam the request's {@code nprobe}, or 0 for the index's own setting
+     */
+    int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam)
+            throws IOException;
+
+    /**
+     * Estimates the work of {@link #candidates}, as the number of rows that a scan reads in the
+     * same time. The estimate only decides which thread runs the search.
+     */
+    default long cost(SearchedPart part, int k, int beam) {
+        return part.part().size();
+    }
+
+    /**
+     * Returns the other rows that a candidate represents, in ascending order, or null if there are
+     * none.
+     */
+    default @Nullable IntStream duplicatesOf(VectorPart part, int candidate) throws IOException {
+        return null;
+    }
+
+    /**
+     * Returns an upper bound for the difference between the score of a candidate and the scores of
+     * its duplicates.
+     */
+    default double duplicateTolerance(int dimension) {
+        return 0;
+    }
+}
