@@ -1,5 +1,7 @@
 package io.lynse.bench;
 
+import io.lynse.bench.cluster.ClusterBenchCommand;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Spec;
         name = "lynse bench",
         description = "Runs benchmarks on this machine.",
         subcommands = {
+            ClusterBenchCommand.class,
             EngineBench.class,
             FiltersBenchCommand.class,
             LogsBenchCommand.class,

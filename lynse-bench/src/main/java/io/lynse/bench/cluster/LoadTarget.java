@@ -1,0 +1,88 @@
+package io.lynse.bench.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/** The server under test: its address, its API key and the request timeout. */
+final class LoadTarget {
+
+    private final URI url;
+    private final InetSocketAddress address;
+    private final String authorization;
+    private final Duration timeout;
+
+    /**
+     * Validates the URL and resolves its host.
+     *
+     * @throws IllegalArgumentException if the URL or the key is invalid
+     */
+    LoadTarget(URI url, @Nullable String apiKey, Duration timeout) {
+        if (!"http".equals(url.getScheme())
+                || url.getHost() == null
+                || url.getPort() > 65_535
+                || url.getRawUserInfo() != null
+                || url.getRawQuery() != null) {
+            throw new IllegalArgumentException(
+                    "--url must have the form http://HOST[:PORT][/PATH]; TLS is not supported");
+        }
+        if (apiKey != null && apiKey.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("--api-key must not contain control characters");
+        }
+        this.url = url;
+        this.address = new InetSocketAddress(url.getHost(), url.getPort() < 0 ? 80 : url.getPort());
+        this.authorization =
+                apiKey == null || apiKey.isEmpty()
+                        ? ""
+                        : "Authorization: Bearer " + apiKey + "\r\n";
+        this.timeout = timeout;
+    }
+
+    URI url() {
+        return url;
+    }
+
+    InetSocketAddress address() {
+        return address;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    /**
+     * Returns a complete POST request in direct memory, which a socket sends without a copy.
+     *
+     * @param route the path and query, starting with a slash
+     * @throws IOException if direct memory is exhausted
+     */
+    ByteBuffer post(String route, BodyFormat format, byte[] body) throws IOException {
+        byte[] head =
+                ("POST "
+                                + url.getRawPath().replaceFirst("/$", "")
+                                + route
+                                + " HTTP/1.1\r\nHost: "
+                                + url.getRawAuthority()
+                                + "\r\n"
+                                + authorization
+                                + "Content-Type: "
+                                + format.contentType()
+                                + "\r\nContent-Length: "
+                                + body.length
+                                + "\r\n\r\n")
+                        .getBytes(StandardCharsets.UTF_8);
+        try {
+            return ByteBuffer.allocateDirect(head.length + body.length).put(head).put(body).flip();
+        } catch (OutOfMemoryError exhausted) {
+            throw new IOException(
+                    "the prepared requests do not fit into direct memory. Lower --scale, or raise"
+                            + " -XX:MaxDirectMemorySize in LYNSE_JAVA_OPTS.",
+                    exhausted);
+        }
+    }
+}
