@@ -97,7 +97,8 @@ final class CollectionReader {
                                     index(info, query.options()),
                                     one,
                                     query.options(),
-                                    memory)
+                                    memory,
+                                    deadline)
                             .getFirst();
                 });
     }
@@ -206,7 +207,8 @@ final class CollectionReader {
                         var block =
                                 new float[Math.min(batch.blockQueries(), queries.count() - from)][];
                         for (int q = 0; q < block.length; q++) {
-                            validateQuery(block[q] = queries.row(from + q), view.dimension());
+                            block[q] = queries.row(from + q);
+                            validateQuery(block[q], view.dimension());
                         }
                         results.addAll(
                                 searcher.search(
@@ -215,7 +217,8 @@ final class CollectionReader {
                                         index(info, options),
                                         block,
                                         options,
-                                        memory));
+                                        memory,
+                                        deadline));
                     }
                     memory.uncountHeap(batch.scratchBytes());
                     return results;

@@ -191,7 +191,8 @@ class AttachmentsIT {
                                     null,
                                     new float[][] {query},
                                     options,
-                                    RequestMemory.unbounded())
+                                    RequestMemory.unbounded(),
+                                    deadline())
                             .getFirst();
             Hits actual =
                     named.search(

@@ -350,7 +350,8 @@ class OldViewsPropertyTest {
                                 null,
                                 new float[][] {query},
                                 options,
-                                RequestMemory.unbounded())
+                                RequestMemory.unbounded(),
+                                Deadline.after(Duration.ofHours(1)))
                         .getFirst(),
                 expected,
                 metric,

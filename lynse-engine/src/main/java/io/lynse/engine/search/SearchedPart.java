@@ -6,13 +6,14 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.ViewPart;
 
+import org.apache.lucene.index.IndexReader.CacheHelper;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * One part of a view, with the rows that a search may return: the live rows that match the filter.
@@ -29,14 +30,11 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
 
     static List<SearchedPart> of(FilteredRows filteredRows) {
         List<ViewPart> parts = filteredRows.view().parts();
-        return IntStream.range(0, parts.size())
-                .mapToObj(
-                        partIndex ->
-                                of(
-                                        parts.get(partIndex),
-                                        partIndex,
-                                        filteredRows.selected(partIndex)))
-                .toList();
+        var searched = new ArrayList<SearchedPart>(parts.size());
+        for (int i = 0; i < parts.size(); i++) {
+            searched.add(of(parts.get(i), i, filteredRows.selected(i)));
+        }
+        return searched;
     }
 
     static SearchedPart of(VectorPart part, int partIndex, @Nullable FixedBitSet selected) {
@@ -66,6 +64,21 @@ public record SearchedPart(VectorPart part, int partIndex, @Nullable FixedBitSet
     /** Returns whether scoring the selected rows individually is faster than a full scan. */
     public boolean isSparse() {
         return selected != null && (long) size * ROWS_PER_SCORE < part.size();
+    }
+
+    /** Returns the work of an exact search, in scanned rows. */
+    long scanCost() {
+        return isSparse() ? (long) size * ROWS_PER_SCORE : part.size();
+    }
+
+    /**
+     * Returns an object whose identity stands for the part's vectors and ids. All views of a
+     * segment have the same one.
+     */
+    Object vectorsKey() {
+        CacheHelper core =
+                part instanceof SegmentView segment ? segment.reader().getCoreCacheHelper() : null;
+        return core == null ? part : core.getKey();
     }
 
     /** Returns the accepted rows, or null if all rows are accepted. */

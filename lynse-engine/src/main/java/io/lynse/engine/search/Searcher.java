@@ -11,8 +11,10 @@ import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.VectorPart;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.row.RowKey;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseException;
 import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
@@ -31,14 +33,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Runs queries against one view. Thread-safe. */
+/**
+ * Runs queries against one view, and decides on which threads. A short search runs on the calling
+ * thread. A few exact queries join the {@link SharedScans}. A batch is split over the pool.
+ * Thread-safe.
+ */
 public final class Searcher {
 
     /**
      * The minimum number of queries per scan. Splitting smaller batches across threads would only
      * read the vectors more often.
      */
-    private static final int QUERIES_PER_SCAN = 4;
+    private static final int QUERIES_PER_SCAN = 8;
 
     /**
      * A hit's fields are copied about this often: read, collected in a growing buffer, and
@@ -48,10 +54,12 @@ public final class Searcher {
 
     private final ComputePool pool;
     private final ExactSearch exact;
+    private final SharedScans sharedScans;
 
     public Searcher(ComputePool pool, ScanKernels kernels, QuantizedVectorCache quantizedCache) {
         this.pool = pool;
-        this.exact = new ExactSearch(kernels, quantizedCache);
+        this.exact = new ExactSearch(pool, kernels, quantizedCache);
+        this.sharedScans = new SharedScans(pool, exact);
     }
 
     /**
@@ -62,7 +70,8 @@ public final class Searcher {
      * @param queries vectors with finite components and the view's dimension
      * @param memory charged for the fields of the results
      * @return one result per query, in order
-     * @throws LynseException Overloaded or Unavailable
+     * @throws LynseException DeadlineExceeded if the deadline passes in the queue, Overloaded or
+     *     Unavailable
      */
     public List<Hits> search(
             FilteredRows filteredRows,
@@ -70,12 +79,27 @@ public final class Searcher {
             @Nullable ApproximateIndex index,
             float[][] queries,
             Query.Options options,
-            RequestMemory memory) {
+            RequestMemory memory,
+            Deadline deadline) {
         ReadView view = filteredRows.view();
         if (options.k() == 0 || view.counts().live() == 0) {
             return Arrays.stream(queries).map(query -> Hits.NONE).toList();
         }
         view.recordScan(queries.length);
+        var request =
+                new SearchRequest(
+                        view,
+                        SearchedPart.of(filteredRows),
+                        metric,
+                        index,
+                        Arrays.asList(queries),
+                        options,
+                        memory,
+                        deadline);
+        if (request.isShort()) return pool.invokeShort(() -> run(request));
+        if (request.isSharable() && queries.length < SharedScans.QUERIES_MAX) {
+            return sharedScans.search(request);
+        }
         int taskCount =
                 Math.clamp(
                         index != null ? queries.length : queries.length / QUERIES_PER_SCAN,
@@ -85,8 +109,7 @@ public final class Searcher {
         for (int task = 0; task < taskCount; task++) {
             int from = (int) ((long) queries.length * task / taskCount);
             int to = (int) ((long) queries.length * (task + 1) / taskCount);
-            float[][] taskQueries = Arrays.copyOfRange(queries, from, to);
-            tasks.add(() -> runQueries(filteredRows, metric, taskQueries, options, index, memory));
+            tasks.add(() -> runQueued(request.withQueries(from, to)));
         }
         return pool.invokeAll(tasks).stream().flatMap(List::stream).toList();
     }
@@ -141,31 +164,32 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    private List<Hits> runQueries(
-            FilteredRows filteredRows,
-            Metric metric,
-            float[][] queries,
-            Query.Options options,
-            @Nullable ApproximateIndex index,
-            RequestMemory memory)
+    private List<Hits> runQueued(SearchRequest request) throws IOException {
+        if (request.deadline().passed()) throw deadlineExceeded();
+        return run(request);
+    }
+
+    private List<Hits> run(SearchRequest request) throws IOException {
+        return request.view()
+                .runRetained(() -> hits(request, exact.run(List.of(request)).getFirst()));
+    }
+
+    static LynseException deadlineExceeded() {
+        return new LynseException(
+                new LynseError.DeadlineExceeded(
+                        "the search timed out while waiting for a thread: retry, or increase the"
+                                + " timeout"));
+    }
+
+    /** Returns the result of each query of a request. */
+    static List<Hits> hits(SearchRequest request, List<List<TopRows.Hit>> found)
             throws IOException {
-        ReadView view = filteredRows.view();
-        return view.runRetained(
-                () -> {
-                    var results = new ArrayList<Hits>(queries.length);
-                    for (List<TopRows.Hit> found :
-                            exact.run(
-                                    filteredRows,
-                                    metric,
-                                    queries,
-                                    options.k(),
-                                    index,
-                                    options.beam(),
-                                    options.threshold())) {
-                        results.add(hits(view, found, options.withFields(), memory));
-                    }
-                    return results;
-                });
+        var results = new ArrayList<Hits>(found.size());
+        for (List<TopRows.Hit> best : found) {
+            results.add(
+                    hits(request.view(), best, request.options().withFields(), request.memory()));
+        }
+        return results;
     }
 
     static Hits hits(

@@ -4,6 +4,7 @@ import io.lynse.model.index.Metric;
 
 import org.apache.lucene.util.BytesRef;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -77,6 +78,8 @@ final class TopRows {
     }
 
     List<Hit> bestFirst() {
-        return worstFirst.stream().sorted(bestFirst).toList();
+        var hits = new ArrayList<>(worstFirst);
+        hits.sort(bestFirst);
+        return hits;
     }
 }

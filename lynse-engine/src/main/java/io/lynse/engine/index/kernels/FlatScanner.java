@@ -6,9 +6,11 @@ import jdk.incubator.vector.VectorShape;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -35,23 +37,36 @@ public final class FlatScanner {
     /** The work (quantized bytes times queries) that justifies another thread: about 0.3 ms. */
     private static final long BYTES_PER_WORKER = 8 << 20;
 
-    /** Workers claim rows in chunks, so that a slow core does not delay the others. */
-    private static final int CHUNKS_PER_WORKER = 8;
+    /** The number of queries whose rescoring justifies another thread. */
+    private static final int RESCORED_QUERIES_PER_WORKER = 8;
 
     private final Executor executor;
     private final int workersMax;
+    private final BooleanSupplier contended;
 
     /**
      * @param executor runs the additional workers. The calling thread always takes part, so a busy
      *     or rejecting executor only reduces speed.
      * @param workersMax the maximum number of threads per search, including the caller, at least 1
+     * @param contended returns whether other work needs the additional workers, which then stop
      */
-    public FlatScanner(Executor executor, int workersMax) {
+    public FlatScanner(Executor executor, int workersMax, BooleanSupplier contended) {
         if (workersMax < 1) {
             throw new IllegalArgumentException("workersMax must be at least 1: " + workersMax);
         }
         this.executor = executor;
         this.workersMax = workersMax;
+        this.contended = contended;
+    }
+
+    /** Creates a scanner whose workers stay until the scan ends. */
+    public FlatScanner(Executor executor, int workersMax) {
+        this(executor, workersMax, () -> false);
+    }
+
+    /** Returns the number of threads for a scan, given its quantized bytes times its queries. */
+    public static int workers(long work, int workersMax) {
+        return Math.clamp(work / BYTES_PER_WORKER, 1, workersMax);
     }
 
     /** Returns a scanner that uses only the calling thread. */
@@ -61,7 +76,7 @@ public final class FlatScanner {
 
     /**
      * Returns whether the kernels can run, which requires a JIT-compiled Vector API and SIMD
-     * support. If not, no other method of this class may be called.
+     * support. If not, {@link #search} and {@link #searchAll} must not be called.
      */
     public static boolean isAvailable() {
         return ScanKernels.isVectorApiCompiled()
@@ -81,6 +96,16 @@ public final class FlatScanner {
     /** Returns the best rows for each query, in query order, using one pass over the segment. */
     public List<SegmentHits> searchAll(
             SegmentVectors segment, List<float[]> queries, ScanOptions options) {
+        return searchAll(segment, queries, Collections.nCopies(queries.size(), options));
+    }
+
+    /**
+     * Returns the best rows for each query, in query order, using one pass over the segment.
+     *
+     * @param options the options of each query
+     */
+    public List<SegmentHits> searchAll(
+            SegmentVectors segment, List<float[]> queries, List<ScanOptions> options) {
         for (float[] query : queries) {
             if (query.length != segment.dimension()) {
                 throw new IllegalArgumentException(
@@ -90,16 +115,28 @@ public final class FlatScanner {
                                 + segment.dimension());
             }
         }
-        if (queries.isEmpty()) return List.of();
-        if (options.k() == 0 || segment.rows() == 0) {
-            return queries.stream().map(query -> SegmentHits.NONE).toList();
+        var results = new SegmentHits[queries.size()];
+        var scanned = new ArrayList<Integer>();
+        for (int i = 0; i < results.length; i++) {
+            ScanOptions own = options.get(i);
+            if (own.k() == 0 || segment.rows() == 0) {
+                results[i] = SegmentHits.NONE;
+            } else if (isDirect(segment, own)) {
+                int[] rows =
+                        IntStream.range(0, segment.rows()).filter(own.accept()::accepts).toArray();
+                results[i] = searchRows(segment, rows, queries.get(i), own);
+            } else {
+                scanned.add(i);
+            }
         }
-        boolean direct =
-                segment.rows() <= DIRECT_ROWS_MAX
-                        || options.k() >= segment.rows() / DIRECT_K_DIVISOR && isUnbounded(options);
-        return direct
-                ? searchDirectly(segment, queries, options)
-                : searchInTwoPasses(segment, queries.toArray(float[][]::new), options);
+        if (scanned.isEmpty()) return List.of(results);
+        SegmentHits[] found =
+                searchInTwoPasses(
+                        segment,
+                        scanned.stream().map(queries::get).toArray(float[][]::new),
+                        scanned.stream().map(options::get).toArray(ScanOptions[]::new));
+        for (int i = 0; i < found.length; i++) results[scanned.get(i)] = found[i];
+        return List.of(results);
     }
 
     /**
@@ -118,49 +155,43 @@ public final class FlatScanner {
         return options.scoreFloor().maxDistanceKey(options.metric()) == Double.POSITIVE_INFINITY;
     }
 
-    private List<SegmentHits> searchDirectly(
-            SegmentVectors segment, List<float[]> queries, ScanOptions options) {
-        int[] rows = IntStream.range(0, segment.rows()).filter(options.accept()::accepts).toArray();
-        return queries.stream().map(query -> searchRows(segment, rows, query, options)).toList();
+    private static boolean isDirect(SegmentVectors segment, ScanOptions options) {
+        return segment.rows() <= DIRECT_ROWS_MAX
+                || (options.k() >= segment.rows() / DIRECT_K_DIVISOR && isUnbounded(options));
     }
 
-    private List<SegmentHits> searchInTwoPasses(
-            SegmentVectors segment, float[][] queries, ScanOptions options) {
+    private SegmentHits[] searchInTwoPasses(
+            SegmentVectors segment, float[][] queries, ScanOptions[] options) {
         QuantizedVectors quantized = segment.quantized();
         var codes = new QueryCodes[queries.length];
-        Arrays.setAll(codes, i -> QueryCodes.of(queries[i], quantized, options.metric()));
+        Arrays.setAll(codes, i -> QueryCodes.of(queries[i], quantized, options[i].metric()));
         List<GroupScan> scans = scan(quantized, codes, queries, options);
 
         var results = new SegmentHits[queries.length];
         var next = new AtomicInteger();
         Workers.run(
                 executor,
-                Math.min(workersMax, queries.length),
+                Math.clamp(queries.length / RESCORED_QUERIES_PER_WORKER, 1, workersMax),
                 () -> {
                     for (int i = next.getAndIncrement();
                             i < queries.length;
                             i = next.getAndIncrement()) {
                         results[i] =
-                                rescore(segment, queries[i], mergeCandidates(scans, i), options);
+                                rescore(segment, queries[i], mergeCandidates(scans, i), options[i]);
                     }
                 });
-        return List.of(results);
+        return results;
     }
 
     private List<GroupScan> scan(
             QuantizedVectors quantized,
             QueryCodes[] codes,
             float[][] queries,
-            ScanOptions options) {
+            ScanOptions[] options) {
         short[][] tiles = GroupScan.tiles(codes);
-        long work = quantized.memory().byteSize() * codes.length;
-        int workers = Math.clamp(work / BYTES_PER_WORKER, 1, workersMax);
-        int chunkGroups =
-                workers == 1
-                        ? quantized.groups()
-                        : Math.max(1, quantized.groups() / (workers * CHUNKS_PER_WORKER));
+        int workers = workers(quantized.memory().byteSize() * codes.length, workersMax);
+        var cursor = new RangeCursor(quantized.groups(), workers, contended);
         List<GroupScan> scans = new ArrayList<>();
-        var next = new AtomicInteger();
         Workers.run(
                 executor,
                 workers,
@@ -169,10 +200,8 @@ public final class FlatScanner {
                     synchronized (scans) {
                         scans.add(scan);
                     }
-                    for (int at = next.getAndAdd(chunkGroups);
-                            at < quantized.groups();
-                            at = next.getAndAdd(chunkGroups)) {
-                        scan.scan(at, Math.min(quantized.groups(), at + chunkGroups));
+                    for (int from = cursor.claim(); from >= 0; from = cursor.claim()) {
+                        scan.scan(from, cursor.end(from));
                     }
                 });
         return scans;

@@ -7,7 +7,7 @@ package io.lynse.engine.index.kernels;
 final class GroupScan {
 
     private final QuantizedVectors quantized;
-    private final ScanOptions options;
+    private final ScanOptions[] options;
     private final short[][] codes;
     private final short[][] tiles;
     private final ScoreBound[] bounds;
@@ -21,7 +21,7 @@ final class GroupScan {
      */
     GroupScan(
             QuantizedVectors quantized,
-            ScanOptions options,
+            ScanOptions[] options,
             QueryCodes[] codes,
             short[][] tiles,
             float[][] queries) {
@@ -31,12 +31,12 @@ final class GroupScan {
         this.tiles = tiles;
         bounds = new ScoreBound[codes.length];
         candidates = new Candidates[codes.length];
-        double maxKey = options.scoreFloor().maxDistanceKey(options.metric());
         for (int i = 0; i < codes.length; i++) {
+            double maxKey = options[i].scoreFloor().maxDistanceKey(options[i].metric());
             this.codes[i] = codes[i].codes();
-            bounds[i] = ScoreBound.of(options.metric(), quantized, codes[i], queries[i]);
+            bounds[i] = ScoreBound.of(options[i].metric(), quantized, codes[i], queries[i]);
             bounds[i].setLimit(maxKey);
-            candidates[i] = new Candidates(options.k(), maxKey);
+            candidates[i] = new Candidates(options[i].k(), maxKey);
         }
         dots = new int[DotKernels.TILE * Lanes.GROUP_ROWS];
     }
@@ -86,7 +86,7 @@ final class GroupScan {
         while (survivors != 0) {
             int row = Long.numberOfTrailingZeros(survivors);
             survivors &= survivors - 1;
-            if (options.accept().accepts(first + row)) {
+            if (options[query].accept().accepts(first + row)) {
                 collectRow(query, first, row, dots[from + row], statistics);
             }
         }

@@ -3,6 +3,7 @@ package io.lynse.engine.index.kernels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * that a thread that starts late finds nothing to do. The caller waits only for threads that have
  * started, so a saturated executor can never block it.
  */
-final class Workers {
+public final class Workers {
 
     private Workers() {}
 
@@ -21,7 +22,7 @@ final class Workers {
      *
      * @param workers the maximum number of threads, including the caller
      */
-    static void run(Executor executor, int workers, Runnable work) {
+    public static void run(Executor executor, int workers, Runnable work) {
         List<Worker> helpers = new ArrayList<>();
         try {
             for (int i = 1; i < workers; i++) {
@@ -69,7 +70,11 @@ final class Workers {
         }
 
         void rethrow() {
-            completion.join();
+            try {
+                completion.join();
+            } catch (CompletionException failed) {
+                throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+            }
         }
     }
 }

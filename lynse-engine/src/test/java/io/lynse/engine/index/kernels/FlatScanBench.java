@@ -245,7 +245,7 @@ final class FlatScanBench {
             var scan =
                     new GroupScan(
                             vectors.quantized(),
-                            options,
+                            new ScanOptions[] {options},
                             one,
                             new short[0][],
                             new float[][] {query(i)});

@@ -73,7 +73,8 @@ class WorkersTest {
                                                     throw new IllegalStateException("lost");
                                                 }
                                             }))
-                    .hasRootCauseMessage("lost");
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessage("lost");
         }
     }
 

@@ -1,0 +1,81 @@
+package io.lynse.engine.search;
+
+import io.lynse.engine.index.kernels.ScanOptions;
+import io.lynse.engine.memtable.ReadView;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.memory.RequestMemory;
+import io.lynse.model.Deadline;
+import io.lynse.model.Query;
+import io.lynse.model.index.Metric;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The queries of one request, with everything that they do not share with other requests.
+ *
+ * @param parts the parts of the view, with the rows that may be returned
+ * @param index selects the candidates, or null to scan all rows
+ */
+record SearchRequest(
+        ReadView view,
+        List<SearchedPart> parts,
+        Metric metric,
+        @Nullable ApproximateIndex index,
+        List<float[]> queries,
+        Query.Options options,
+        RequestMemory memory,
+        Deadline deadline) {
+
+    /**
+     * The largest k of a query that shares a scan or uses several threads. With more hits, the time
+     * is spent on rescoring, and each thread would need its own memory for them.
+     */
+    static final int SHARED_K_MAX = 1_024;
+
+    /** The cost of a short scan, about 0.1 ms. A longer scan gains from sharing. */
+    private static final long SHORT_SCAN_COST = 2 << 20;
+
+    /** The cost of a short index search, which is never shared: under 1 ms. */
+    private static final long SHORT_INDEX_COST = 20 << 20;
+
+    private static final long HIT_COST = 4 << 10;
+
+    /** Returns whether handing the search to another thread would be a large part of its time. */
+    boolean isShort() {
+        double cost = (double) Math.min(options.k(), view.counts().live()) * HIT_COST;
+        for (SearchedPart part : parts) {
+            if (part.size() == 0) continue;
+            long rows = part.scanCost();
+            if (index != null) rows = Math.min(rows, index.cost(part, options.k(), options.beam()));
+            cost += (double) rows * view.dimension() * componentCost(part);
+        }
+        return cost * queries.size() <= (index == null ? SHORT_SCAN_COST : SHORT_INDEX_COST);
+    }
+
+    /** Returns whether most of the work is a scan that other requests can share. */
+    boolean isSharable() {
+        return index == null && ScanOptions.supports(metric) && options.k() <= SHARED_K_MAX;
+    }
+
+    /** Identifies the vectors of the largest part. Views of one collection usually agree on it. */
+    Object largestVectors() {
+        return parts.stream()
+                .max(Comparator.comparingInt(part -> part.part().size()))
+                .orElseThrow()
+                .vectorsKey();
+    }
+
+    SearchRequest withQueries(int from, int to) {
+        return new SearchRequest(
+                view, parts, metric, index, queries.subList(from, to), options, memory, deadline);
+    }
+
+    /** Returns the cost of one vector component. The unit is the scan of one quantized byte. */
+    private int componentCost(SearchedPart part) {
+        if (!ScanOptions.supports(metric)) return ExactSearch.SCALAR_COMPONENT_COST;
+        return part.part() instanceof SegmentView ? 1 : Float.BYTES;
+    }
+}
