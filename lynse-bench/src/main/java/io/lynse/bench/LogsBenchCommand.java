@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
         description =
                 "Starts one node without a result cache, loads generated JSON events, and measures"
                     + " ingest, disk, memory and six queries. Verifies every answer. The last line"
-                    + " of the output is one JSON object; docs/benchmarks.md explains its keys.",
+                    + " of the output is one JSON object; docs/reference/cli.md explains its keys.",
         sortOptions = false)
 final class LogsBenchCommand implements Callable<Integer> {
 

@@ -168,7 +168,11 @@ public final class ClusterBenchCommand implements Callable<Integer> {
             return run(target, collection, data);
         } finally {
             cleanUp(collection);
-            Runtime.getRuntime().removeShutdownHook(onSignal);
+            try {
+                Runtime.getRuntime().removeShutdownHook(onSignal);
+            } catch (IllegalStateException ignored) {
+                // The JVM is already shutting down.
+            }
         }
     }
 
