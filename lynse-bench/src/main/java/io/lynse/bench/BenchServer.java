@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * A {@code lynse server} process without a result cache, and a client for it. The client is
  * blocking, because it shares the CPU with the node and the asynchronous JDK client costs more.
  */
-final class BenchServer implements AutoCloseable {
+final class BenchServer implements LogServer, AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -95,11 +95,13 @@ final class BenchServer implements AutoCloseable {
     }
 
     /** Stores the lines. Retries while the node applies backpressure. */
-    void ingest(byte[] lines, String idempotencyKey) throws IOException, InterruptedException {
+    @Override
+    public void ingest(int load, int batch, byte[] lines) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             HttpURLConnection call = open("/api/v1/ingest/raw");
-            call.setRequestProperty("Idempotency-Key", idempotencyKey);
+            call.setRequestProperty("Idempotency-Key", "load-" + load + "-batch-" + batch);
+            call.setRequestProperty("X-Index", stream(load));
             String response = post(call, "text/plain", lines);
             int status = call.getResponseCode();
             if (status == 200) return;
@@ -110,8 +112,18 @@ final class BenchServer implements AutoCloseable {
         }
     }
 
+    @Override
+    public long countEvents(int load) throws IOException {
+        return query("from " + stream(load) + " | stats count").at("/rows/0/0").asLong(-1);
+    }
+
+    private static String stream(int load) {
+        return load == 0 ? "main" : "load" + load;
+    }
+
     /** Returns the {@code data} of the response. */
-    JsonNode query(String query) throws IOException {
+    @Override
+    public JsonNode query(String query) throws IOException {
         HttpURLConnection call = open("/api/v1/query");
         String response =
                 post(

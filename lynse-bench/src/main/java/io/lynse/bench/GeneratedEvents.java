@@ -22,7 +22,10 @@ final class GeneratedEvents {
 
     static final int BUCKET_MINUTES = 10;
 
-    private static final long START_MILLIS = Instant.parse("2026-01-15T00:00:00Z").toEpochMilli();
+    /** The day of all events, in UTC. */
+    static final String DAY = "2026-01-15";
+
+    private static final long START_MILLIS = Instant.parse(DAY + "T00:00:00Z").toEpochMilli();
     private static final long SPAN_MILLIS = 24 * 3_600_000L;
     private static final long BUCKET_MILLIS = BUCKET_MINUTES * 60_000L;
     private static final DateTimeFormatter TIME =

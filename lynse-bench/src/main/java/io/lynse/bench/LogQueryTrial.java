@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
@@ -24,51 +26,59 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
 
     private static final double RANK_ERROR_MAX = 0.01;
 
-    /** A query, and a check of the {@code data} of its response. */
+    /** A query, and a check of the result of {@link LogServer#query}. */
     record CheckedQuery(String text, Predicate<JsonNode> isCorrect) {}
 
-    /** Returns all trials. Every event must have been generated. */
+    /** Returns all trials in Lynse's query language. Every event must have been generated. */
     static List<LogQueryTrial> all(GeneratedEvents events) {
+        return of(
+                events,
+                trace -> lookup("trace_id=", trace),
+                trace -> lookup("", trace),
+                new CheckedQuery(
+                        GeneratedEvents.KEYWORD + " | stats count",
+                        data ->
+                                data.path("rows").size() == 1
+                                        && data.at("/rows/0/0").asLong(-1)
+                                                == events.keywordCount()),
+                new CheckedQuery(
+                        "* | stats count by status",
+                        data -> hasCounts(data.path("rows"), events.countByStatus())),
+                new CheckedQuery(
+                        "* | timechart span=" + GeneratedEvents.BUCKET_MINUTES + "m count",
+                        data -> hasCounts(data.path("rows"), events.countByBucket())),
+                new CheckedQuery(
+                        "* | stats p95(duration_ms) by path",
+                        data ->
+                                hasPercentiles(
+                                        data.path("rows"),
+                                        events.durationHistogramByPath(),
+                                        LogQueryTrial::isP95)));
+    }
+
+    /** Returns all trials, given their queries in the language of one server. */
+    static List<LogQueryTrial> of(
+            GeneratedEvents events,
+            Function<TraceSample, CheckedQuery> traceByField,
+            Function<TraceSample, CheckedQuery> traceAsWord,
+            CheckedQuery keywordCount,
+            CheckedQuery countByStatus,
+            CheckedQuery timechart,
+            CheckedQuery p95ByPath) {
         List<TraceSample> traces = events.traces();
         return List.of(
                 new LogQueryTrial(
                         "trace_field_ms",
                         "find one trace id, as trace_id=X",
-                        round -> lookup("trace_id=", traces, 2 * round)),
+                        round -> traceByField.apply(trace(traces, 2 * round))),
                 new LogQueryTrial(
                         "trace_word_ms",
                         "find one trace id, as a bare word",
-                        round -> lookup("", traces, 2 * round + 1)),
-                repeated(
-                        "keyword_count_ms",
-                        "count a keyword",
-                        count(GeneratedEvents.KEYWORD, events.keywordCount())),
-                repeated(
-                        "count_by_status_ms",
-                        "count by status",
-                        new CheckedQuery(
-                                "* | stats count by status",
-                                data -> hasCounts(data, events.countByStatus()))),
-                repeated(
-                        "timechart_ms",
-                        "timechart",
-                        new CheckedQuery(
-                                "* | timechart span=" + GeneratedEvents.BUCKET_MINUTES + "m count",
-                                data -> hasCounts(data, events.countByBucket()))),
-                repeated(
-                        "p95_by_path_ms",
-                        "p95 by path",
-                        new CheckedQuery(
-                                "* | stats p95(duration_ms) by path",
-                                data -> hasPercentiles(data, events.durationHistogramByPath()))));
-    }
-
-    static CheckedQuery count(String search, long expected) {
-        return new CheckedQuery(
-                search + " | stats count",
-                data ->
-                        data.path("rows").size() == 1
-                                && data.path("rows").path(0).path(0).asLong(-1) == expected);
+                        round -> traceAsWord.apply(trace(traces, 2 * round + 1))),
+                new LogQueryTrial("keyword_count_ms", "count a keyword", _ -> keywordCount),
+                new LogQueryTrial("count_by_status_ms", "count by status", _ -> countByStatus),
+                new LogQueryTrial("timechart_ms", "timechart", _ -> timechart),
+                new LogQueryTrial("p95_by_path_ms", "p95 by path", _ -> p95ByPath));
     }
 
     /**
@@ -81,13 +91,20 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
                 && value <= quantile(histogram, count, 0.95 + tolerance) + 1e-6;
     }
 
-    private static LogQueryTrial repeated(String key, String description, CheckedQuery query) {
-        return new LogQueryTrial(key, description, _ -> query);
+    /** Like {@link #isP95}, for a server that returns a stored value instead of interpolating. */
+    static boolean isNearestRankP95(double value, int[] histogram) {
+        long count = Arrays.stream(histogram).asLongStream().sum();
+        return count <= EXACT_VALUES_MAX
+                ? value == valueAt(histogram, (long) (0.95 * count))
+                : isP95(value, histogram);
     }
 
     // The prime stride spreads the lookups over the day, and gives each one another id.
-    private static CheckedQuery lookup(String prefix, List<TraceSample> traces, int lookup) {
-        TraceSample trace = traces.get((int) (lookup * 7_919L % traces.size()));
+    private static TraceSample trace(List<TraceSample> traces, int lookup) {
+        return traces.get((int) (lookup * 7_919L % traces.size()));
+    }
+
+    private static CheckedQuery lookup(String prefix, TraceSample trace) {
         return new CheckedQuery(
                 prefix + trace.traceId(),
                 data ->
@@ -99,18 +116,21 @@ record LogQueryTrial(String key, String description, IntFunction<CheckedQuery> r
                                         .equals(trace.line()));
     }
 
-    private static boolean hasCounts(JsonNode data, Map<String, Long> expected) {
+    /** Returns whether the rows, each a key and a count, have exactly the expected counts. */
+    static boolean hasCounts(JsonNode rows, Map<String, Long> expected) {
         var counts = new HashMap<String, Long>();
-        for (JsonNode row : data.path("rows"))
-            counts.put(row.path(0).asString(""), row.path(1).asLong(-1));
-        return data.path("rows").size() == expected.size() && counts.equals(expected);
+        for (JsonNode row : rows) counts.put(row.path(0).asString(""), row.path(1).asLong(-1));
+        return rows.size() == expected.size() && counts.equals(expected);
     }
 
-    private static boolean hasPercentiles(JsonNode data, Map<String, int[]> histograms) {
+    /** Returns whether the rows, each a key and a value, have the percentile of each histogram. */
+    static boolean hasPercentiles(
+            JsonNode rows, Map<String, int[]> histograms, BiPredicate<Double, int[]> isPercentile) {
         var missing = new HashMap<>(histograms);
-        for (JsonNode row : data.path("rows")) {
+        for (JsonNode row : rows) {
             int[] histogram = missing.remove(row.path(0).asString(""));
-            if (histogram == null || !isP95(row.path(1).asDouble(-1), histogram)) return false;
+            if (histogram == null || !isPercentile.test(row.path(1).asDouble(-1), histogram))
+                return false;
         }
         return missing.isEmpty();
     }

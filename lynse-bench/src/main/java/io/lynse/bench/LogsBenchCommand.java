@@ -16,10 +16,13 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,7 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Benchmarks log ingest and queries on one node, through its HTTP API. */
+/** Benchmarks log ingest and queries on one node or on VictoriaLogs, through HTTP. */
 @Command(
         name = "logs",
         description =
@@ -40,6 +43,7 @@ final class LogsBenchCommand implements Callable<Integer> {
 
     private static final int CONNECTIONS = 4;
     private static final int WARM_UP_ROUNDS = 5;
+    private static final Duration WARM_UP_PER_QUERY = Duration.ofSeconds(2);
     private static final double MB = 1e6;
 
     /** The input file, the write-ahead log and the segments, with a margin. */
@@ -77,6 +81,26 @@ final class LogsBenchCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
+            names = "--warm",
+            description =
+                    "also measure each query after repeating it for 2 s, and a second load of the"
+                            + " events")
+    private boolean warm;
+
+    @Option(
+            names = "--victorialogs",
+            paramLabel = "URL",
+            description =
+                    "measure the empty VictoriaLogs server at this URL instead of a Lynse node")
+    private @Nullable URI victoriaLogs;
+
+    @Option(
+            names = "--stream-fields",
+            paramLabel = "FIELDS",
+            description = "the stream fields of VictoriaLogs, default ${DEFAULT-VALUE}")
+    private String streamFields = "service";
+
+    @Option(
             names = "--scratch",
             paramLabel = "DIR",
             description =
@@ -106,6 +130,13 @@ final class LogsBenchCommand implements Callable<Integer> {
         if (!compression.matches("lz4|zstd")) {
             throw new ParameterException(spec.commandLine(), "--compression must be lz4 or zstd");
         }
+        if (victoriaLogs != null
+                && (victoriaLogs.getHost() == null
+                        || !String.valueOf(victoriaLogs.getScheme()).matches("https?"))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--victorialogs must be a URL such as http://127.0.0.1:9428");
+        }
         String home = System.getProperty("lynse.home");
         if (home == null)
             throw new BenchFailedException("start this benchmark with bin/lynse bench logs");
@@ -133,31 +164,45 @@ final class LogsBenchCommand implements Callable<Integer> {
     private void measure(Path launcher, Path directory) throws IOException, InterruptedException {
         results.put("benchmark", "logs");
         results.put("jdk", System.getProperty("java.version"));
-        results.put("compression", compression);
+        results.put("server", victoriaLogs == null ? "lynse" : "victorialogs");
+        if (victoriaLogs == null) results.put("compression", compression);
         report("cores", Runtime.getRuntime().availableProcessors(), 0, "cores");
         report("events", events, 0, "events");
         printProgress("generating " + events + " events");
         var generated = new GeneratedEvents(events);
         var input = EventBatchFile.write(directory.resolve("events.ndjson"), generated);
         report("input_mb", input.bytes() / MB, 1, "MB of input");
+        if (victoriaLogs == null) measureNode(launcher, directory, generated, input);
+        else measureVictoriaLogs(victoriaLogs, generated, input);
+    }
+
+    private void measureVictoriaLogs(URI url, GeneratedEvents generated, EventBatchFile input)
+            throws InterruptedException {
+        var server = new VictoriaLogsServer(url, streamFields);
+        try {
+            if (server.countEvents(0) != 0 || server.countEvents(1) != 0) {
+                throw new BenchFailedException(
+                        "VictoriaLogs already has events. Start it with an empty"
+                                + " -storageDataPath.");
+            }
+            measureFirstLoad(server, input, VictoriaLogsServer.trials(generated));
+            // The background merges of the first load have had the time of the queries to finish.
+            report("segments_mb", server.dataBytes() / MB, 1, "MB of compressed events and index");
+            if (warm) measureSecondLoad(server, input);
+        } catch (IOException failure) {
+            throw new BenchFailedException("a request to VictoriaLogs failed: " + failure, failure);
+        }
+    }
+
+    private void measureNode(
+            Path launcher, Path directory, GeneratedEvents generated, EventBatchFile input)
+            throws IOException, InterruptedException {
         printProgress("starting a node");
         try (var server = BenchServer.start(launcher, directory, compression, storage)) {
             server.awaitReady();
             try {
-                printProgress("ingesting");
-                report(
-                        "ingest_events_per_s",
-                        events / ingestSeconds(server, input),
-                        0,
-                        "events per second, until searchable");
-                for (LogQueryTrial trial : LogQueryTrial.all(generated)) {
-                    printProgress(trial.description());
-                    report(
-                            trial.key(),
-                            medianMillis(server, trial),
-                            2,
-                            "ms, median: " + trial.description());
-                }
+                measureFirstLoad(server, input, LogQueryTrial.all(generated));
+                if (warm) measureSecondLoad(server, input);
             } catch (IOException failure) {
                 throw server.failure("a request failed: " + failure);
             }
@@ -174,11 +219,54 @@ final class LogsBenchCommand implements Callable<Integer> {
         }
         long walBytes = SpaceUsage.fileBytes(directory.resolve("data/log"));
         long allBytes = SpaceUsage.fileBytes(directory.resolve("data"));
-        report("segments_mb", (allBytes - walBytes) / MB, 1, "MB of segments after a checkpoint");
+        int loads = warm ? 2 : 1;
+        report(
+                "segments_mb",
+                (allBytes - walBytes) / MB / loads,
+                1,
+                "MB of segments per load, after a checkpoint");
         report("wal_mb", walBytes / MB, 1, "MB of write-ahead log after a checkpoint");
     }
 
-    private double ingestSeconds(BenchServer server, EventBatchFile input)
+    private void measureFirstLoad(
+            LogServer server, EventBatchFile input, List<LogQueryTrial> trials)
+            throws IOException, InterruptedException {
+        printProgress("ingesting");
+        report(
+                "ingest_events_per_s",
+                events / ingestSeconds(server, input, 0),
+                0,
+                "events per second, until searchable, cold");
+        for (LogQueryTrial trial : trials) {
+            printProgress(trial.description());
+            report(
+                    trial.key(),
+                    medianMillis(server, trial, Duration.ZERO),
+                    2,
+                    "ms, median, cold: " + trial.description());
+        }
+        if (!warm) return;
+        for (LogQueryTrial trial : trials) {
+            printProgress(trial.description() + ", warm");
+            report(
+                    "warm_" + trial.key(),
+                    medianMillis(server, trial, WARM_UP_PER_QUERY),
+                    2,
+                    "ms, median, warm: " + trial.description());
+        }
+    }
+
+    private void measureSecondLoad(LogServer server, EventBatchFile input)
+            throws IOException, InterruptedException {
+        printProgress("ingesting, warm");
+        report(
+                "warm_ingest_events_per_s",
+                events / ingestSeconds(server, input, 1),
+                0,
+                "events per second, until searchable, warm");
+    }
+
+    private double ingestSeconds(LogServer server, EventBatchFile input, int load)
             throws IOException, InterruptedException {
         var next = new AtomicInteger();
         Callable<Boolean> connection =
@@ -186,7 +274,7 @@ final class LogsBenchCommand implements Callable<Integer> {
                     for (int i = next.getAndIncrement();
                             i < input.batches();
                             i = next.getAndIncrement()) {
-                        server.ingest(input.read(i), "batch-" + i);
+                        server.ingest(load, i, input.read(i));
                     }
                     return true;
                 };
@@ -200,21 +288,28 @@ final class LogsBenchCommand implements Callable<Integer> {
             if (failure.getCause() instanceof BenchFailedException expected) throw expected;
             throw new IOException(failure.getCause());
         }
-        verifiedMillis(server, LogQueryTrial.count("*", events));
+        long stored = server.countEvents(load);
+        if (stored != events) {
+            throw new BenchFailedException(
+                    "the server has %d of %d events. Its retention period must include %s."
+                            .formatted(stored, events, GeneratedEvents.DAY));
+        }
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private double medianMillis(BenchServer server, LogQueryTrial trial) throws IOException {
+    private double medianMillis(LogServer server, LogQueryTrial trial, Duration warmUp)
+            throws IOException {
+        long warmUpEnd = System.nanoTime() + warmUp.toNanos();
+        int round = 0;
+        while (round < WARM_UP_ROUNDS || System.nanoTime() < warmUpEnd)
+            verifiedMillis(server, trial.rounds().apply(round++));
         var samples = new Samples();
-        for (int round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
-            double millis = verifiedMillis(server, trial.rounds().apply(round));
-            if (round >= WARM_UP_ROUNDS) samples.add(millis);
-        }
+        for (int i = 0; i < rounds; i++)
+            samples.add(verifiedMillis(server, trial.rounds().apply(round++)));
         return samples.median();
     }
 
-    private static double verifiedMillis(BenchServer server, CheckedQuery query)
-            throws IOException {
+    private static double verifiedMillis(LogServer server, CheckedQuery query) throws IOException {
         long startNanos = System.nanoTime();
         JsonNode data = server.query(query.text());
         double millis = (System.nanoTime() - startNanos) / 1e6;

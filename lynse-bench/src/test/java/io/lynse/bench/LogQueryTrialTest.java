@@ -51,6 +51,27 @@ class LogQueryTrialTest {
     }
 
     @Test
+    void everyCheckOfVictoriaLogsRejectsAWrongAnswer() {
+        JsonNode wrong = JSON.readTree("[{\"status\":\"200\",\"n\":\"100000\"}]");
+        assertThat(VictoriaLogsServer.trials(generator))
+                .hasSize(6)
+                .noneMatch(trial -> trial.rounds().apply(0).isCorrect().test(wrong));
+    }
+
+    @Test
+    void lookupInVictoriaLogsMustReturnEveryField() {
+        var lookup = VictoriaLogsServer.trials(generator).getFirst().rounds().apply(0);
+        String answer =
+                "["
+                        + lines.getFirst()
+                                .replace("\"timestamp\"", "\"_time\"")
+                                .replace("\"message\"", "\"_msg\"")
+                        + "]";
+        assertThat(lookup.isCorrect().test(JSON.readTree(answer))).isTrue();
+        assertThat(lookup.isCorrect().test(JSON.readTree(answer.replace("web-", "db-")))).isFalse();
+    }
+
+    @Test
     void percentileIsExactInSmallGroupsAndHasARankToleranceInLargeGroups() {
         assertThat(LogQueryTrial.isP95(1.9, new int[] {1, 0, 1})).isTrue();
         assertThat(LogQueryTrial.isP95(2, new int[] {1, 0, 1})).isFalse();
