@@ -1,6 +1,7 @@
 package io.lynse.http.ingest;
 
 import io.lynse.memory.RequestMemory;
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.extract.JsonSyntaxException;
 
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,13 @@ public final class BodyScanner {
 
     private int indexOfNewline() {
         byte[] bytes = buffer;
-        for (int i = position; i < end; i++) {
+        int i = position;
+        for (; i <= end - Long.BYTES; i += Long.BYTES) {
+            long word = ByteWords.get(bytes, i);
+            long marks = ByteWords.markEqual(word, '\n') | ByteWords.markEqual(word, lineEnd);
+            if (marks != 0) return i + ByteWords.firstMarked(marks);
+        }
+        for (; i < end; i++) {
             if (bytes[i] == '\n' || bytes[i] == lineEnd) return i;
         }
         return end;

@@ -19,7 +19,7 @@ final class PartBuilder {
     /** A part ends when it exceeds this size, so request memory places it outside the heap. */
     private static final int PART_BYTES = RequestMemory.HEAP_BLOCK_BYTES_MAX;
 
-    /** A writer's array grows by doubling, and is copied once more when the part ends. */
+    /** A writer's array grows by doubling, and both arrays exist during the copy. */
     private static final int HEAP_PER_ENCODED_BYTE = 3;
 
     private static final int HEAP_PER_STREAM = 1024;
@@ -68,14 +68,15 @@ final class PartBuilder {
     }
 
     private void endPart() {
-        List<byte[]> batches = writers.values().stream().map(EventBatchWriter::toBytes).toList();
-        ByteBuffer block = memory.allocate(batches.stream().mapToLong(batch -> batch.length).sum());
+        ByteBuffer block =
+                memory.allocate(
+                        writers.values().stream().mapToLong(EventBatchWriter::encodedBytes).sum());
         var streams = new ArrayList<IngestPart.StreamEvents>();
         writers.forEach(
                 (stream, writer) -> {
-                    byte[] batch = batches.get(streams.size());
-                    ByteBuffer slice = block.slice(block.position(), batch.length);
-                    block.put(batch);
+                    int start = block.position();
+                    writer.writeTo(block);
+                    ByteBuffer slice = block.slice(start, block.position() - start);
                     streams.add(new IngestPart.StreamEvents(stream, writer.count(), slice));
                 });
         parts.add(new IngestPart(shard, parts.size(), streams));

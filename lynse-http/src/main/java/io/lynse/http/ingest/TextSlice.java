@@ -1,5 +1,6 @@
 package io.lynse.http.ingest;
 
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.extract.JsonCursor;
 
 import java.nio.charset.StandardCharsets;
@@ -29,9 +30,12 @@ public record TextSlice(byte[] bytes, int offset, int length) {
 
     /** Returns the text with U+FFFD in place of each sequence that is not valid UTF-8. */
     public TextSlice repair() {
-        int highBits = 0;
-        for (int i = offset; i < offset + length; i++) highBits |= bytes[i];
-        return highBits >= 0 ? this : of(text());
+        long bits = 0;
+        int end = offset + length;
+        int i = offset;
+        for (; i <= end - Long.BYTES; i += Long.BYTES) bits |= ByteWords.get(bytes, i);
+        for (; i < end; i++) bits |= bytes[i];
+        return (bits & ByteWords.HIGH_BITS) == 0 ? this : of(text());
     }
 
     public JsonCursor json() {

@@ -147,6 +147,38 @@ public final class Aggregation {
         return timeNanos - aligned * spanNanos < offsetNanos ? aligned - 1 : aligned;
     }
 
+    /** Returns the bucket of each time, minus {@code firstBucket}. */
+    int[] buckets(long[] timesNanos, long firstBucket) {
+        var buckets = new int[timesNanos.length];
+        // Neighboring rows are mostly in one bucket, so one division serves a run of rows.
+        for (int row = 0; row < timesNanos.length; ) {
+            long time = timesNanos[row];
+            long sinceStart =
+                    Math.floorMod(Math.floorMod(time, spanNanos) - offsetNanos, spanNanos);
+            long untilLast = spanNanos - 1 - sinceStart;
+            long start = time < Long.MIN_VALUE + sinceStart ? Long.MIN_VALUE : time - sinceStart;
+            long last = time > Long.MAX_VALUE - untilLast ? Long.MAX_VALUE : time + untilLast;
+            row =
+                    fillRun(
+                            timesNanos,
+                            row,
+                            start,
+                            last,
+                            (int) (bucket(time) - firstBucket),
+                            buckets);
+        }
+        return buckets;
+    }
+
+    /** Assigns the bucket to the rows up to the first time outside it, and returns that row. */
+    private static int fillRun(
+            long[] times, int from, long start, long last, int bucket, int[] buckets) {
+        int row = from;
+        for (; row < times.length && times[row] >= start && times[row] <= last; row++)
+            buckets[row] = bucket;
+        return row;
+    }
+
     Stage.@Nullable Top top() {
         return top;
     }

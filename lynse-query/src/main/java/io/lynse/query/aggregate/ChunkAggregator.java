@@ -29,6 +29,7 @@ public final class ChunkAggregator {
     private final boolean transformsRows;
     private final boolean keysAreStored;
     private final boolean needsOnlyChunkSize;
+    private final boolean readsOnlyColumns;
     private final Row row = new Row();
 
     public ChunkAggregator(Aggregation aggregation, EventSelection selection, QueryBudget budget) {
@@ -38,6 +39,11 @@ public final class ChunkAggregator {
         table = new GroupTable(aggregation, budget);
         transformsRows = selection.needsTransforms(aggregation.reads());
         keysAreStored = aggregation.keys().stream().noneMatch(selection::mayChange);
+        readsOnlyColumns =
+                !transformsRows
+                        && !aggregation.needsTime()
+                        && aggregation.inputs().stream()
+                                .allMatch(input -> columnName(input) != null);
         needsOnlyChunkSize =
                 selection.keepsAll()
                         && keysAreStored
@@ -73,6 +79,81 @@ public final class ChunkAggregator {
     public void add(String stream, EventChunk chunk, ChunkReader reader, BitSet rows) {
         if (rows.isEmpty()) return;
         KeySlots slots = keysAreStored ? slots(chunk, reader, rows) : null;
+        if (slots != null && readsOnlyColumns) addColumns(stream, reader, rows, slots);
+        else addRows(stream, reader, rows, slots);
+    }
+
+    /** Counts the rows of each slot, and then makes one pass over the column of each argument. */
+    private void addColumns(String stream, ChunkReader reader, BitSet rows, KeySlots slots) {
+        var groupOfSlot = new GroupTable.GroupState[slots.count()];
+        var counts = new int[slots.count()];
+        var firstRows = new int[slots.count()];
+        if (slots.count() == 1) {
+            counts[0] = rows.cardinality();
+            firstRows[0] = rows.nextSetBit(0);
+        } else {
+            forEachRun(rows, (from, to) -> count(slots.slots(), from, to, counts, firstRows));
+        }
+        for (int slot = 0; slot < counts.length; slot++) {
+            if (counts[slot] == 0) continue;
+            budget.checkDeadline(slot);
+            GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, firstRows[slot]));
+            if (group == null) continue;
+            group.rows += counts[slot];
+            groupOfSlot[slot] = group;
+        }
+        for (int input = 0; input < aggregation.inputs().size(); input++)
+            addColumn(input, reader, rows, slots.slots(), groupOfSlot);
+    }
+
+    private static void count(int[] slots, int from, int to, int[] counts, int[] firstRows) {
+        for (int at = from; at < to; at++) {
+            if (counts[slots[at]]++ == 0) firstRows[slots[at]] = at;
+        }
+    }
+
+    private void addColumn(
+            int index,
+            ChunkReader reader,
+            BitSet rows,
+            int[] slots,
+            GroupTable.@Nullable GroupState[] groupOfSlot) {
+        Aggregation.Input input = aggregation.inputs().get(index);
+        FieldColumn column = reader.column(Objects.requireNonNull(columnName(input)));
+        if (column == null) return;
+        budget.checkDeadline();
+        var accumulators = new Accumulator[groupOfSlot.length];
+        for (int slot = 0; slot < groupOfSlot.length; slot++) {
+            GroupTable.GroupState group = groupOfSlot[slot];
+            if (group != null) accumulators[slot] = group.accumulators[index];
+        }
+        Argument argument = columnArgument(input.kind(), column);
+        forEachRun(
+                rows,
+                (from, to) -> {
+                    for (int at = from; at < to; at++) {
+                        Accumulator accumulator = accumulators[slots[at]];
+                        if (accumulator == null) continue;
+                        Object value = argument.valueAt(at);
+                        if (value != null) accumulator.add(value, RowTime.UNUSED);
+                    }
+                });
+    }
+
+    /** Receives the consecutive rows from {@code from} to before {@code to}. */
+    private interface RowRun {
+        void accept(int from, int to);
+    }
+
+    private static void forEachRun(BitSet rows, RowRun run) {
+        for (int from = rows.nextSetBit(0); from >= 0; ) {
+            int to = rows.nextClearBit(from);
+            run.accept(from, to);
+            from = rows.nextSetBit(to);
+        }
+    }
+
+    private void addRows(String stream, ChunkReader reader, BitSet rows, @Nullable KeySlots slots) {
         var groupOfSlot = new GroupTable.GroupState[slots == null ? 0 : slots.count()];
         var arguments = new Argument[aggregation.inputs().size()];
         Arrays.setAll(arguments, i -> argument(aggregation.inputs().get(i), reader));
@@ -81,11 +162,11 @@ public final class ChunkAggregator {
             budget.checkDeadline(visited++);
             row.reset(stream, reader, at);
             if (transformsRows && !selection.transform(row)) continue;
-            GroupTable.GroupState group = slots == null ? null : groupOfSlot[slots.slot(at)];
+            GroupTable.GroupState group = slots == null ? null : groupOfSlot[slots.slots()[at]];
             if (group == null) {
                 group = table.groupOf(row);
                 if (group == null) continue;
-                if (slots != null) groupOfSlot[slots.slot(at)] = group;
+                if (slots != null) groupOfSlot[slots.slots()[at]] = group;
             }
             group.rows++;
             RowTime time =
@@ -107,10 +188,8 @@ public final class ChunkAggregator {
             long first = bucket(chunk.minTimeNanos());
             long more = bucket(chunk.maxTimeNanos()) - first;
             if (more < 0 || more >= Integer.MAX_VALUE) return null;
-            if (more > 0) {
-                long[] times = reader.timesNanos();
-                slots.refine((int) more + 1, at -> (int) (bucket(times[at]) - first));
-            }
+            if (more > 0)
+                slots.refine((int) more + 1, aggregation.buckets(reader.timesNanos(), first));
             fields = fields.subList(1, fields.size());
         }
         for (String field : fields) {
@@ -118,7 +197,7 @@ public final class ChunkAggregator {
             String name = Row.columnName(field);
             if (name == null) return null;
             FieldColumn column = reader.column(name);
-            if (column != null) slots.refine(column.codeCount(), column::code);
+            if (column != null) slots.refine(column.codeCount(), column.codes());
         }
         return slots;
     }
@@ -132,20 +211,31 @@ public final class ChunkAggregator {
         @Nullable Object valueAt(int position);
     }
 
-    private Argument argument(Aggregation.Input input, ChunkReader reader) {
+    /** Returns null unless the argument is an unmodified column. */
+    private @Nullable String columnName(Aggregation.Input input) {
         String field = input.field();
-        String name = field == null || selection.mayChange(field) ? null : Row.columnName(field);
+        return field == null || selection.mayChange(field) ? null : Row.columnName(field);
+    }
+
+    private Argument argument(Aggregation.Input input, ChunkReader reader) {
+        String name = columnName(input);
         if (name == null) return _ -> input.kind().convert(input.argument().evaluate(row));
         FieldColumn column = reader.column(name);
-        if (column == null) return _ -> null;
+        return column == null ? _ -> null : columnArgument(input.kind(), column);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // SKIPPED is a marker
+    private static Argument columnArgument(AccumulatorKind kind, FieldColumn column) {
+        int[] codes = column.codes();
         var converted = new Object[column.codeCount()];
         return position -> {
-            int code = column.code(position);
-            if (converted[code] == null)
-                converted[code] =
-                        Objects.requireNonNullElse(
-                                input.kind().convert(column.value(code)), SKIPPED);
-            return SKIPPED.equals(converted[code]) ? null : converted[code];
+            int code = codes[position];
+            Object value = converted[code];
+            if (value == null) {
+                value = Objects.requireNonNullElse(kind.convert(column.value(code)), SKIPPED);
+                converted[code] = value;
+            }
+            return value == SKIPPED ? null : value;
         };
     }
 }

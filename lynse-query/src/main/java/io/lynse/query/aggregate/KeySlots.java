@@ -1,8 +1,9 @@
 package io.lynse.query.aggregate;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.function.IntUnaryOperator;
 
 /**
  * Numbers the combinations of dictionary codes in the group keys of one chunk. Rows with the same
@@ -12,35 +13,46 @@ final class KeySlots {
     private static final int DIRECT_SLOTS_MAX = 1 << 14;
 
     private final BitSet rows;
-    private final int[] slots;
+    private int @Nullable [] slots;
     private int count = 1;
 
+    /** Only the given rows get a valid slot. */
     KeySlots(BitSet rows) {
         this.rows = rows;
-        slots = new int[rows.length()];
     }
 
     int count() {
         return count;
     }
 
-    int slot(int row) {
-        return slots[row];
+    /** Returns the slot of each row. The caller must not modify the array. */
+    int[] slots() {
+        if (slots == null) slots = new int[rows.length()];
+        return slots;
     }
 
     /** Splits the slots by one more key, whose codes are from 0 to before {@code codeCount}. */
-    void refine(int codeCount, IntUnaryOperator codeOfRow) {
+    void refine(int codeCount, int[] codes) {
         if ((long) count * codeCount <= DIRECT_SLOTS_MAX) {
-            for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1))
-                slots[row] = slots[row] * codeCount + codeOfRow.applyAsInt(row);
+            slots = count == 1 ? codes : combine(slots(), codeCount, codes);
             count *= codeCount;
             return;
         }
+        int[] previous = slots();
+        var refined = new int[previous.length];
         var numbers = new HashMap<Long, Integer>();
         for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
-            long combination = (long) slots[row] * codeCount + codeOfRow.applyAsInt(row);
-            slots[row] = numbers.computeIfAbsent(combination, _ -> numbers.size());
+            long combination = (long) previous[row] * codeCount + codes[row];
+            refined[row] = numbers.computeIfAbsent(combination, _ -> numbers.size());
         }
+        slots = refined;
         count = numbers.size();
+    }
+
+    private static int[] combine(int[] slots, int codeCount, int[] codes) {
+        var combined = new int[slots.length];
+        for (int row = 0; row < slots.length; row++)
+            combined[row] = slots[row] * codeCount + codes[row];
+        return combined;
     }
 }

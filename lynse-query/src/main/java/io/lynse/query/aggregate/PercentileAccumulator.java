@@ -16,7 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Computes percentiles: exactly for up to 10,000 values, and with t-digests for more.
+ * Computes percentiles: exactly for up to 10,000 values, and from centroids for more.
+ *
+ * <p>Measurements such as durations repeat, so the values beyond that limit are first counted in a
+ * hash table, which is much cheaper than a t-digest. If too many values are distinct, the counts
+ * become centroids, and a t-digest takes the remaining values.
  *
  * <p>The centroids of merged digests are only collected, a few hundred from each. Compressing them
  * again would add error.
@@ -42,6 +46,7 @@ final class PercentileAccumulator implements Accumulator {
     private final List<WeightedMean> merged = new ArrayList<>();
     private double[] values = NONE;
     private int count;
+    private @Nullable ValueCounts counts;
     private @Nullable MergingDigest digest;
 
     PercentileAccumulator(TableMemory memory) {
@@ -54,37 +59,88 @@ final class PercentileAccumulator implements Accumulator {
     }
 
     private void addNumber(double number) {
-        if (digest != null || count == EXACT_VALUES_MAX) {
-            digest().add(number);
+        if (count < values.length) values[count++] = number;
+        else if (counts == null || !counts.tryAdd(number)) addBeyondCapacity(number);
+    }
+
+    private void addBeyondCapacity(double number) {
+        if (counts != null) startDigest(counts);
+        if (digest != null) {
+            digest.add(number);
             return;
         }
-        if (count == values.length) {
+        if (count == EXACT_VALUES_MAX) {
+            startCounting();
+        } else {
             int capacity = Math.clamp(2L * count, 4, EXACT_VALUES_MAX);
             memory.add((long) Double.BYTES * (capacity - count));
             values = Arrays.copyOf(values, capacity);
         }
-        values[count++] = number;
+        addNumber(number);
     }
 
-    /** Returns the digest, and first moves the exact values into it if there is none. */
-    private MergingDigest digest() {
-        if (digest != null) return digest;
-        memory.add(DIGEST_BYTES - (long) Double.BYTES * values.length);
-        var created = new MergingDigest(COMPRESSION);
-        created.setScaleFunction(ScaleFunction.K_1);
-        for (int i = 0; i < count; i++) created.add(values[i]);
+    private void startCounting() {
+        double[] exact = values;
+        int size = count;
         values = NONE;
         count = 0;
-        digest = created;
-        return created;
+        memory.add((long) -Double.BYTES * exact.length);
+        counts = new ValueCounts(memory);
+        for (int i = 0; i < size; i++) addNumber(exact[i]);
+    }
+
+    private void startDigest(ValueCounts full) {
+        int before = merged.size();
+        addCentroids(full, merged);
+        memory.add(DIGEST_BYTES + (long) CENTROID_BYTES * (merged.size() - before) - full.bytes());
+        counts = null;
+        digest = new MergingDigest(COMPRESSION);
+        digest.setScaleFunction(ScaleFunction.K_1);
     }
 
     /** Returns all values as centroids, sorted by their means. */
     private List<WeightedMean> centroids() {
+        if (count > 0) startCounting();
         var all = new ArrayList<>(merged);
-        if (digest != null || count > 0) addCentroids(digest(), all);
+        if (counts != null) addCentroids(counts, all);
+        if (digest != null) addCentroids(digest, all);
         all.sort(Comparator.comparingDouble(WeightedMean::mean));
         return all;
+    }
+
+    /**
+     * Combines neighboring values up to the weight that the digest allows at their rank. A heavier
+     * value gets a centroid of weight 1 at each end, so that interpolation returns exactly that
+     * value for all of its ranks.
+     */
+    private static void addCentroids(ValueCounts counts, List<WeightedMean> centroids) {
+        double[] sorted = counts.sortedValues();
+        var weights = new long[sorted.length];
+        long total = 0;
+        for (int i = 0; i < sorted.length; i++) {
+            weights[i] = counts.countOf(sorted[i]);
+            total += weights[i];
+        }
+        long rank = 0;
+        for (int next = 0; next < sorted.length; ) {
+            double weightMax =
+                    2 * Math.PI / COMPRESSION * Math.sqrt((double) rank * (total - rank));
+            double mean = sorted[next];
+            long weight = weights[next++];
+            for (; next < sorted.length && weight + weights[next] <= weightMax; next++) {
+                weight += weights[next];
+                double share = (double) weights[next] / weight;
+                mean = Math.min(mean * (1 - share) + sorted[next] * share, sorted[next]);
+            }
+            if (weight > Math.max(2, weightMax)) {
+                centroids.add(new WeightedMean(mean, 1));
+                centroids.add(new WeightedMean(mean, weight - 2));
+                centroids.add(new WeightedMean(mean, 1));
+            } else {
+                centroids.add(new WeightedMean(mean, weight));
+            }
+            rank += weight;
+        }
     }
 
     /**
@@ -106,8 +162,7 @@ final class PercentileAccumulator implements Accumulator {
     public void write(ValueOutput out) {
         out.writeBoolean(isApproximate());
         if (!isApproximate()) {
-            out.writeLong(count);
-            for (int i = 0; i < count; i++) out.writeDouble(values[i]);
+            out.writeLong(count).writeDoubles(values, count);
             return;
         }
         List<WeightedMean> centroids = centroids();
@@ -120,10 +175,19 @@ final class PercentileAccumulator implements Accumulator {
     public void merge(ValueInput in) {
         boolean centroids = in.readBoolean();
         int size = in.readCount();
-        if (centroids) memory.add((long) CENTROID_BYTES * size);
-        for (int i = 0; i < size; i++) {
-            if (centroids) merged.add(new WeightedMean(in.readDouble(), in.readLong()));
-            else addNumber(in.readDouble());
+        if (centroids) {
+            memory.add((long) CENTROID_BYTES * size);
+            for (int i = 0; i < size; i++)
+                merged.add(new WeightedMean(in.readDouble(), in.readLong()));
+        } else if (!isApproximate() && count + size <= EXACT_VALUES_MAX) {
+            if (count + size > values.length) {
+                memory.add((long) Double.BYTES * (count + size - values.length));
+                values = Arrays.copyOf(values, count + size);
+            }
+            in.readDoubles(values, count, size);
+            count += size;
+        } else {
+            for (int i = 0; i < size; i++) addNumber(in.readDouble());
         }
     }
 
@@ -158,6 +222,6 @@ final class PercentileAccumulator implements Accumulator {
 
     @Override
     public boolean isApproximate() {
-        return digest != null || !merged.isEmpty();
+        return counts != null || digest != null || !merged.isEmpty();
     }
 }

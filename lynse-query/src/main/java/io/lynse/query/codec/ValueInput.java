@@ -2,6 +2,7 @@ package io.lynse.query.codec;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +64,13 @@ public final class ValueInput {
         long bits = 0;
         for (int i = 0; i < Double.BYTES; i++) bits = (bits << 8) | (readByte() & 0xff);
         return Double.longBitsToDouble(bits);
+    }
+
+    public void readDoubles(double[] into, int offset, int count) {
+        if (count > (bytes.length - position) / Double.BYTES) throw malformed();
+        int length = Double.BYTES * count;
+        ByteBuffer.wrap(bytes, position, length).asDoubleBuffer().get(into, offset, count);
+        position += length;
     }
 
     public byte[] readBytes() {

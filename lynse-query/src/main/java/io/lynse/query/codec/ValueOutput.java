@@ -4,6 +4,7 @@ import io.lynse.query.budget.QueryBudget;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -56,6 +57,15 @@ public final class ValueOutput {
         reserve(Double.BYTES);
         long bits = Double.doubleToRawLongBits(value);
         for (int shift = 56; shift >= 0; shift -= 8) bytes[size++] = (byte) (bits >>> shift);
+        return this;
+    }
+
+    /** Writes the first {@code count} values as {@link #writeDouble} does. */
+    public ValueOutput writeDoubles(double[] values, int count) {
+        int length = Double.BYTES * count;
+        reserve(length);
+        ByteBuffer.wrap(bytes, size, length).asDoubleBuffer().put(values, 0, count);
+        size += length;
         return this;
     }
 

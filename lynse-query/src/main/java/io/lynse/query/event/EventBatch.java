@@ -39,12 +39,7 @@ public final class EventBatch {
         }
         count = in.length();
         eventsOffset = in.position;
-        var event = new LogEvent();
-        while (in.next(event)) {
-            rawBytes += event.rawLength();
-            minTimeNanos = Math.min(minTimeNanos, event.timeNanos());
-            maxTimeNanos = Math.max(maxTimeNanos, event.timeNanos());
-        }
+        for (int event = 0; event < count; event++) in.verifyEvent();
         if (in.position != bytes.length) throw malformed("bytes follow the last event");
     }
 
@@ -87,6 +82,11 @@ public final class EventBatch {
         return maxTimeNanos;
     }
 
+    /** Returns the encoded batch, which the caller must not modify. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
     public Reader reader() {
         return new Reader(eventsOffset);
     }
@@ -104,9 +104,7 @@ public final class EventBatch {
         public boolean next(LogEvent event) {
             if (read == count) return false;
             read++;
-            long time = 0;
-            for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE)
-                time |= (bytes[position++] & 0xFFL) << shift;
+            long time = time();
             int rawLength = length();
             int rawOffset = skip(rawLength);
             event.reset(bytes, rawOffset, rawLength).setTime(time);
@@ -128,6 +126,27 @@ public final class EventBatch {
             return true;
         }
 
+        /** Checks the next event as {@link #next} does, and adds it to the batch's totals. */
+        private void verifyEvent() {
+            long time = time();
+            minTimeNanos = Math.min(minTimeNanos, time);
+            maxTimeNanos = Math.max(maxTimeNanos, time);
+            int rawLength = length();
+            skip(rawLength);
+            rawBytes += rawLength;
+            for (int fields = length(); fields > 0; fields--) {
+                int tag = varint();
+                Objects.checkIndex(tag >>> TAG_BITS, names.length);
+                int length = varint();
+                if ((tag & IN_RAW) == 0) skip(length);
+                else Objects.checkFromIndexSize(varint(), length, rawLength);
+            }
+        }
+
+        private long time() {
+            return ByteWords.get(bytes, skip(Long.BYTES));
+        }
+
         /** Returns the position before the skipped bytes. */
         private int skip(int length) {
             int start = Objects.checkFromIndexSize(position, length, bytes.length);
@@ -141,8 +160,16 @@ public final class EventBatch {
         }
 
         private int varint() {
-            int value = 0;
-            for (int shift = 0; shift < Integer.SIZE; shift += 7) {
+            int value = bytes[position++];
+            if (value >= 0) return value;
+            int second = bytes[position++];
+            value = (value & 0x7F) | ((second & 0x7F) << 7);
+            return second >= 0 ? value : finishVarint(value);
+        }
+
+        private int finishVarint(int twoBytes) {
+            int value = twoBytes;
+            for (int shift = 14; shift < Integer.SIZE; shift += 7) {
                 byte next = bytes[position++];
                 value |= (next & 0x7F) << shift;
                 if (next >= 0) return value;

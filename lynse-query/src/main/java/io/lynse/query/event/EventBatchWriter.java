@@ -1,5 +1,8 @@
 package io.lynse.query.event;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -7,38 +10,61 @@ import java.util.Map;
 
 /** Encodes events in the format of {@link EventBatch}. Not thread-safe. */
 public final class EventBatchWriter {
+    private static final int VARINT_BYTES_MAX = 5;
+    private static final int RECENT_NAMES_MAX = 32;
+
     private final Map<String, Integer> nameIndexes = new HashMap<>();
     private final Output names = new Output();
     private final Output events = new Output();
+
+    /** The first names of the previous event and their indexes, which the next usually repeats. */
+    private final @Nullable String[] recentNames = new String[RECENT_NAMES_MAX];
+
+    private final int[] recentIndexes = new int[RECENT_NAMES_MAX];
     private int count;
 
     public EventBatchWriter add(LogEvent event) {
-        events.writeLong(event.timeNanos());
-        events.writeVarint(event.rawLength());
-        events.write(event.rawBytes(), event.rawOffset(), event.rawLength());
-        events.writeVarint(event.fieldCount());
-        for (int i = 0; i < event.fieldCount(); i++) {
-            LogEvent.Field field = event.field(i);
-            int offset = event.offsetInRaw(field);
-            int flags = (offset >= 0 ? EventBatch.IN_RAW : 0) | field.type().code();
-            events.writeVarint((nameIndex(field.name()) << EventBatch.TAG_BITS) | flags);
-            events.writeVarint(field.length());
-            if (offset >= 0) {
-                events.writeVarint(offset);
-            } else {
-                events.write(field.bytes(), field.offset(), field.length());
-            }
-        }
+        events.reserve(Long.BYTES + 2 * VARINT_BYTES_MAX + event.rawLength());
+        events.putLong(event.timeNanos());
+        events.putVarint(event.rawLength());
+        events.put(event.rawBytes(), event.rawOffset(), event.rawLength());
+        events.putVarint(event.fieldCount());
+        for (int i = 0; i < event.fieldCount(); i++) addField(event, i);
         count++;
         return this;
+    }
+
+    private void addField(LogEvent event, int position) {
+        LogEvent.Field field = event.field(position);
+        int offset = event.offsetInRaw(field);
+        int flags = (offset >= 0 ? EventBatch.IN_RAW : 0) | field.type().code();
+        events.reserve(3 * VARINT_BYTES_MAX + field.length());
+        events.putVarint((nameIndex(position, field.name()) << EventBatch.TAG_BITS) | flags);
+        events.putVarint(field.length());
+        if (offset >= 0) {
+            events.putVarint(offset);
+        } else {
+            events.put(field.bytes(), field.offset(), field.length());
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
+    private int nameIndex(int position, String name) {
+        if (position >= RECENT_NAMES_MAX) return nameIndex(name);
+        if (recentNames[position] != name) {
+            recentNames[position] = name;
+            recentIndexes[position] = nameIndex(name);
+        }
+        return recentIndexes[position];
     }
 
     private int nameIndex(String name) {
         Integer known = nameIndexes.get(name);
         if (known != null) return known;
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
-        names.writeVarint(text.length);
-        names.write(text, 0, text.length);
+        names.reserve(VARINT_BYTES_MAX + text.length);
+        names.putVarint(text.length);
+        names.put(text, 0, text.length);
         nameIndexes.put(name, nameIndexes.size());
         return nameIndexes.size() - 1;
     }
@@ -57,42 +83,58 @@ public final class EventBatchWriter {
         return names.size + events.size;
     }
 
+    /** Returns the exact size of the batch so far. */
+    public int encodedBytes() {
+        return head().size + events.size;
+    }
+
+    /** Writes the batch at the buffer's position, and advances the position. */
+    public void writeTo(ByteBuffer target) {
+        Output head = head();
+        target.put(head.bytes, 0, head.size).put(events.bytes, 0, events.size);
+    }
+
     public byte[] toBytes() {
-        var head = new Output();
-        head.writeVarint(nameIndexes.size());
-        head.write(names.bytes, 0, names.size);
-        head.writeVarint(count);
-        byte[] batch = Arrays.copyOf(head.bytes, head.size + events.size);
-        System.arraycopy(events.bytes, 0, batch, head.size, events.size);
+        var batch = new byte[encodedBytes()];
+        writeTo(ByteBuffer.wrap(batch));
         return batch;
     }
 
+    private Output head() {
+        var head = new Output();
+        head.reserve(2 * VARINT_BYTES_MAX + names.size);
+        head.putVarint(nameIndexes.size());
+        head.put(names.bytes, 0, names.size);
+        head.putVarint(count);
+        return head;
+    }
+
+    /** A growing array. The caller reserves space before it puts anything. */
     private static final class Output {
         private byte[] bytes = new byte[128];
         private int size;
 
-        void writeLong(long value) {
-            reserve(Long.BYTES);
-            for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE)
-                bytes[size++] = (byte) (value >>> shift);
-        }
-
-        void writeVarint(int value) {
-            reserve(5);
-            int rest = value;
-            for (; rest >= 0x80; rest >>>= 7) bytes[size++] = (byte) (rest | 0x80);
-            bytes[size++] = (byte) rest;
-        }
-
-        void write(byte[] source, int offset, int length) {
-            reserve(length);
-            System.arraycopy(source, offset, bytes, size, length);
-            size += length;
-        }
-
-        private void reserve(int more) {
+        void reserve(int more) {
             if (size + more > bytes.length)
                 bytes = Arrays.copyOf(bytes, Math.max(size + more, 2 * bytes.length));
+        }
+
+        void putLong(long value) {
+            ByteWords.set(bytes, size, value);
+            size += Long.BYTES;
+        }
+
+        void putVarint(int value) {
+            int at = size;
+            int rest = value;
+            for (; rest >= 0x80; rest >>>= 7) bytes[at++] = (byte) (rest | 0x80);
+            bytes[at] = (byte) rest;
+            size = at + 1;
+        }
+
+        void put(byte[] source, int offset, int length) {
+            System.arraycopy(source, offset, bytes, size, length);
+            size += length;
         }
     }
 }

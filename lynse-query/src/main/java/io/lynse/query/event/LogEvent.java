@@ -3,10 +3,8 @@ package io.lynse.query.event;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -33,6 +31,7 @@ public final class LogEvent {
     /** One field. Its text is a slice of {@link #bytes}, which may be the array of the raw line. */
     public static final class Field {
         private String name = "";
+        private int nameHash;
         private FieldType type = FieldType.STRING;
         private byte[] bytes = new byte[0];
         private int offset;
@@ -63,9 +62,13 @@ public final class LogEvent {
         }
     }
 
-    private final List<Field> fields = new ArrayList<>();
+    private Field[] fields = {};
     private final Map<String, Field> byName = new HashMap<>();
     private int fieldCount;
+
+    /** Has the bit {@code nameHash % 64} of each field, so most absent names need no search. */
+    private long nameFilter;
+
     private long timeNanos;
     private byte[] raw = new byte[0];
     private int rawOffset;
@@ -76,7 +79,8 @@ public final class LogEvent {
         setRaw(bytes, offset, length);
         timeNanos = 0;
         fieldCount = 0;
-        byName.clear();
+        nameFilter = 0;
+        if (!byName.isEmpty()) byName.clear();
         return this;
     }
 
@@ -120,38 +124,58 @@ public final class LogEvent {
     public void removeIf(Predicate<Field> unwanted) {
         int kept = 0;
         for (int i = 0; i < fieldCount; i++) {
-            if (unwanted.test(fields.get(i))) continue;
-            if (kept != i) Collections.swap(fields, kept, i);
+            Field field = fields[i];
+            if (unwanted.test(field)) continue;
+            if (kept != i) {
+                fields[i] = fields[kept];
+                fields[kept] = field;
+            }
             kept++;
         }
         if (kept < fieldCount) byName.clear();
         fieldCount = kept;
     }
 
+    // Consecutive events mostly have the same names, types and array. These methods store a
+    // reference only if it changes, because each such store runs the collector's write barrier.
+    @SuppressWarnings("ReferenceEquality")
     private Field newField(String name) {
-        if (fieldCount == fields.size()) fields.add(new Field());
-        Field field = fields.get(fieldCount++);
-        field.name = name;
+        if (fieldCount == fields.length) grow();
+        Field field = fields[fieldCount++];
+        if (field.name != name) {
+            field.name = name;
+            field.nameHash = name.hashCode();
+        }
+        nameFilter |= 1L << field.nameHash;
         return field;
     }
 
+    private void grow() {
+        fields = Arrays.copyOf(fields, Math.max(4, 2 * fieldCount));
+        for (int i = fieldCount; i < fields.length; i++) fields[i] = new Field();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
     private static void assign(Field field, FieldType type, byte[] bytes, int offset, int length) {
-        field.type = type;
-        field.bytes = bytes;
+        if (field.type != type) field.type = type;
+        if (field.bytes != bytes) field.bytes = bytes;
         field.offset = offset;
         field.length = length;
     }
 
     public @Nullable Field find(String name) {
+        int hash = name.hashCode();
+        return (nameFilter & (1L << hash)) == 0 ? null : search(name, hash);
+    }
+
+    private @Nullable Field search(String name, int hash) {
         if (fieldCount > LINEAR_SEARCH_FIELDS_MAX) {
-            for (int i = byName.size(); i < fieldCount; i++)
-                byName.put(fields.get(i).name, fields.get(i));
+            for (int i = byName.size(); i < fieldCount; i++) byName.put(fields[i].name, fields[i]);
             return byName.get(name);
         }
-        int hash = name.hashCode();
         for (int i = 0; i < fieldCount; i++) {
-            Field field = fields.get(i);
-            if (field.name.hashCode() == hash && field.name.equals(name)) return field;
+            Field field = fields[i];
+            if (field.nameHash == hash && field.name.equals(name)) return field;
         }
         return null;
     }
@@ -161,7 +185,7 @@ public final class LogEvent {
     }
 
     public Field field(int index) {
-        return fields.get(Objects.checkIndex(index, fieldCount));
+        return fields[Objects.checkIndex(index, fieldCount)];
     }
 
     /**

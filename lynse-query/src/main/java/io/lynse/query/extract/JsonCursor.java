@@ -1,5 +1,6 @@
 package io.lynse.query.extract;
 
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.FieldType;
 
 import java.nio.charset.StandardCharsets;
@@ -161,6 +162,10 @@ public final class JsonCursor {
 
     /** Skips whitespace. Returns the next byte, or 0 at the end of the input. */
     private byte nextToken() {
+        return position < end && input[position] > ' ' ? input[position] : skipWhitespace();
+    }
+
+    private byte skipWhitespace() {
         for (; position < end; position++) {
             byte next = input[position];
             if (next > ' ' || (next != ' ' && next != '\n' && next != '\t' && next != '\r'))
@@ -222,6 +227,25 @@ public final class JsonCursor {
 
     private void readString() {
         expect('"');
+        int from = position;
+        for (int at = from; at < end && at <= input.length - Long.BYTES; at += Long.BYTES) {
+            long word = ByteWords.get(input, at);
+            long marks =
+                    ByteWords.markEqual(word, '"')
+                            | ByteWords.markEqual(word, '\\')
+                            | ByteWords.markBelow(word, ' ');
+            if (marks == 0) continue;
+            int stop = at + ByteWords.firstMarked(marks);
+            if (stop >= end || input[stop] != '"') break;
+            setText(input, from, stop - from);
+            position = stop + 1;
+            return;
+        }
+        readStringByBytes();
+    }
+
+    /** Reads a string that has an escape, is invalid, or ends in the last bytes of the array. */
+    private void readStringByBytes() {
         byte[] bytes = input;
         int from = position;
         boolean escaped = false;

@@ -81,11 +81,12 @@ public final class LineParser {
     }
 
     private static boolean isReserved(LogEvent.Field field) {
-        return switch (field.name()) {
-            case LogEvent.INDEX -> true;
-            case LogEvent.HOST, "source", "sourcetype" -> field.length() == 0;
-            default -> field.name().startsWith("_");
-        };
+        String name = field.name();
+        if (name.startsWith("_") || name.equals(LogEvent.INDEX)) return true;
+        return field.length() == 0
+                && (name.equals(LogEvent.HOST)
+                        || name.equals("source")
+                        || name.equals("sourcetype"));
     }
 
     private static boolean setString(LogEvent event, String name, LogEvent.@Nullable Field value) {

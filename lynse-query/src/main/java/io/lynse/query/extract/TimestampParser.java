@@ -3,6 +3,8 @@ package io.lynse.query.extract;
 import static io.lynse.query.extract.EpochTimes.NANOS_PER_SECOND;
 import static io.lynse.query.extract.EpochTimes.NONE;
 
+import io.lynse.query.event.ByteWords;
+
 import java.time.LocalDate;
 import java.time.Month;
 import java.time.Year;
@@ -16,6 +18,7 @@ final class TimestampParser {
     private static final int SECONDS_PER_DAY = 86_400;
     private static final int FRACTION_DIGITS_MAX = 9;
     private static final int ZONE_HOURS_MAX = 23;
+    private static final int ISO_MINUTE_BYTES = "2015-10-18T18:01".length();
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final String WEEKDAYS = "MonTueWedThuFriSatSun";
 
@@ -27,6 +30,11 @@ final class TimestampParser {
 
     /** Set when the text deviates from the format that is being read. */
     private boolean mismatch;
+
+    // The first 16 bytes of the last ISO timestamp, and the start of that minute if read as UTC.
+    private long minuteHead;
+    private long minuteTail;
+    private long minuteSeconds = NONE;
 
     /** Creates a parser that completes BSD timestamps with the year of {@code nowNanos}. */
     TimestampParser(long nowNanos) {
@@ -54,6 +62,39 @@ final class TimestampParser {
     /** Returns the timestamp at the start of the text. */
     long parsePrefix(byte[] bytes, int offset, int length) {
         begin(bytes, offset, length);
+        long time = isoInKnownMinute();
+        return time != NONE ? time : anyFormat();
+    }
+
+    /**
+     * Reads an ISO timestamp in UTC that has the date, the hour and the minute of the previous one.
+     * Returns {@link EpochTimes#NONE} for any other text, and then leaves the position unchanged.
+     */
+    private long isoInKnownMinute() {
+        int at = position + ISO_MINUTE_BYTES;
+        if (minuteSeconds == NONE
+                || end - at < 4
+                || ByteWords.get(text, position) != minuteHead
+                || ByteWords.get(text, position + Long.BYTES) != minuteTail
+                || text[at] != ':'
+                || !isDigit(text[at + 1])
+                || text[at + 1] > '5'
+                || !isDigit(text[at + 2])) return NONE;
+        int seconds = (text[at + 1] - '0') * 10 + (text[at + 2] - '0');
+        at += 3;
+        int nanos = 0;
+        if (text[at] == '.' || text[at] == ',') {
+            int unit = (int) NANOS_PER_SECOND;
+            for (at++; at < end && isDigit(text[at]) && unit > 1; at++) {
+                unit /= 10;
+                nanos += (text[at] - '0') * unit;
+            }
+        }
+        boolean hasMore = at < end && (isDigit(text[at]) || text[at] == '+' || text[at] == '-');
+        return hasMore ? NONE : EpochTimes.of(minuteSeconds + seconds, nanos);
+    }
+
+    private long anyFormat() {
         int digits = digitsAhead();
         return switch (digits) {
             case 0 -> name(WEEKDAYS) > 0 ? ctime() : bsd();
@@ -80,13 +121,21 @@ final class TimestampParser {
 
     /** Reads {@code 2015-10-18 18:01:47,978+02:00}. */
     private long iso() {
+        int start = position;
         int year = number(4, 4);
         int month = numberAfter('-', 2, 2);
         int day = numberAfter('-', 2, 2);
         if (!skip('T')) expect(' ');
         int seconds = clock(2);
         int nanos = fraction();
-        return instant(year, month, day, seconds - zoneSeconds(), nanos);
+        int zoneSeconds = zoneSeconds();
+        long time = instant(year, month, day, seconds - zoneSeconds, nanos);
+        if (time != NONE) {
+            minuteHead = ByteWords.get(text, start);
+            minuteTail = ByteWords.get(text, start + Long.BYTES);
+            minuteSeconds = Math.floorDiv(time, NANOS_PER_SECOND) + zoneSeconds - seconds % 60;
+        }
+        return time;
     }
 
     /** Reads {@code 10/Feb/2026:08:12:03 +0000}. */

@@ -16,21 +16,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads a {@link BatchChunk}. One pass over the batches records the position of every raw line and
- * field.
+ * Reads a {@link BatchChunk}. On first use, one pass over the batches records the position of every
+ * raw line and field. A search for a text that no batch contains does not need that pass.
  */
 final class BatchChunkReader implements ChunkReader {
-    private final long[] times;
-    private final long[] sequences;
-    private final byte[][] bytes;
-    private final int[] rawOffsets;
-    private final int[] rawLengths;
+    /** Each search passes over all bytes, so for more texts it is cheaper to read the column. */
+    private static final int SEARCHED_TEXTS_MAX = 4;
+
+    private final List<BatchChunk.Numbered> batches;
+    private final int size;
+    private long[] times = {};
+    private long[] sequences = {};
+    private byte[][] bytes = {};
+    private int[] rawOffsets = {};
+    private int[] rawLengths = {};
 
     /**
      * The fields of row r are the entries from {@code firstField[r]} to before {@code firstField[r
      * + 1]} of the arrays below.
      */
-    private final int[] firstField;
+    private int[] firstField = {};
 
     private String[] names = new String[64];
     private FieldType[] types = new FieldType[64];
@@ -39,6 +44,15 @@ final class BatchChunkReader implements ChunkReader {
     private final Map<String, @Nullable FieldColumn> columns = new HashMap<>();
 
     BatchChunkReader(List<BatchChunk.Numbered> batches, int size) {
+        this.batches = batches;
+        this.size = size;
+    }
+
+    private void ensureIndexed() {
+        if (times.length == 0) index();
+    }
+
+    private void index() {
         times = new long[size];
         sequences = new long[size];
         bytes = new byte[size][];
@@ -80,16 +94,19 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public long[] timesNanos() {
+        ensureIndexed();
         return times;
     }
 
     @Override
     public long sequence(int row) {
+        ensureIndexed();
         return sequences[row];
     }
 
     @Override
     public String raw(int row) {
+        ensureIndexed();
         return new String(bytes[row], rawOffsets[row], rawLengths[row], StandardCharsets.UTF_8);
     }
 
@@ -104,6 +121,7 @@ final class BatchChunkReader implements ChunkReader {
     }
 
     private @Nullable FieldColumn readColumn(String name) {
+        ensureIndexed();
         var codes = new int[times.length];
         var values = new ArrayList<Object>();
         var codeOfValue = new HashMap<Object, Integer>();
@@ -129,6 +147,11 @@ final class BatchChunkReader implements ChunkReader {
             }
 
             @Override
+            public int[] codes() {
+                return codes;
+            }
+
+            @Override
             public @Nullable Object value(int code) {
                 return code == ABSENT ? null : values.get(code - 1);
             }
@@ -137,6 +160,7 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public Map<String, Object> fields(int row) {
+        ensureIndexed();
         var fields = new LinkedHashMap<String, Object>();
         for (int field = firstField[row]; field < firstField[row + 1]; field++)
             fields.put(names[field], value(row, field));
@@ -145,6 +169,7 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public List<FieldSummary> fieldSummaries() {
+        ensureIndexed();
         record Key(String name, FieldType type) {}
         var counts = new LinkedHashMap<Key, Long>();
         for (int field = 0; field < firstField[times.length]; field++)
@@ -156,12 +181,34 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public boolean mayHaveValue(String field, String asciiText) {
-        return true;
+        byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
+        AsciiSearch.toLowerCase(text);
+        return text.length == 0 || occursInBatches(text);
+    }
+
+    /** A batch has the text of each raw line and each value in one piece. */
+    private boolean occursInBatches(byte[] text) {
+        for (BatchChunk.Numbered each : batches) {
+            byte[] encoded = each.batch().bytes();
+            if (AsciiSearch.indexOf(encoded, 0, encoded.length, text) >= 0) return true;
+        }
+        return false;
+    }
+
+    @Override
+    public void retainPossiblyEqual(String field, List<String> asciiTexts, BitSet rows) {
+        if (asciiTexts.size() <= SEARCHED_TEXTS_MAX)
+            ChunkReader.super.retainPossiblyEqual(field, asciiTexts, rows);
     }
 
     @Override
     public void retainContaining(String asciiText, BitSet rows) {
         byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
+        if (!occursInBatches(text)) {
+            rows.clear();
+            return;
+        }
+        ensureIndexed();
         for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
             if (AsciiSearch.indexOf(
                             bytes[row], rawOffsets[row], rawOffsets[row] + rawLengths[row], text)

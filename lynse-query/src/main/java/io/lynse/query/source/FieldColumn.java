@@ -15,6 +15,9 @@ public interface FieldColumn {
 
     int code(int row);
 
+    /** Returns the code of each row of the chunk. The caller must not modify the array. */
+    int[] codes();
+
     /** Returns a String, Long, Double or Boolean, or null for {@link #ABSENT}. */
     @Nullable Object value(int code);
 }

@@ -9,6 +9,7 @@ import io.lynse.query.codec.ValueInput;
 import io.lynse.query.codec.ValueOutput;
 import io.lynse.query.syntax.AggregateCall;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,12 +38,37 @@ class PercentileAccumulatorTest {
             case "heavy tail" -> Math.exp(4 * random.nextGaussian());
             case "few values" -> random.nextInt(10) < 7 ? 200 : 100 * random.nextInt(3, 6);
             case "small integers" -> Math.floor(-20 * Math.log(1 - random.nextDouble()));
+            case "wide integers" -> Math.floor(Math.exp(6 + random.nextGaussian()));
+            case "repeats, then distinct" ->
+                    index % 15_000 < 6_000 ? random.nextInt(-3, 4) : random.nextGaussian();
             default -> 0.1;
         };
     }
 
+    @Test
+    void percentileInsideTheRanksOfAFrequentValueIsThatValue() {
+        PercentileAccumulator accumulator = accumulator();
+        for (int i = 0; i < COUNT; i++) accumulator.add(i % 10 * 0.1, RowTime.UNUSED);
+
+        for (int percent = 1; percent <= 99; percent++) {
+            if (percent % 10 == 0) continue;
+            int tenth = percent / 10;
+            var call = new AggregateCall(AggregateCall.Kind.PERCENTILE, null, percent, "p");
+            assertThat(accumulator.result(call)).as("p%d", percent).isEqualTo(tenth * 0.1);
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"ascending", "heavy tail", "few values", "small integers", "constant"})
+    @ValueSource(
+            strings = {
+                "ascending",
+                "heavy tail",
+                "few values",
+                "small integers",
+                "wide integers",
+                "repeats, then distinct",
+                "constant"
+            })
     void rankErrorStaysBelowOnePercentThroughTwoLevelsOfMerges(String distribution) {
         var random = new Random(1);
         var values = new double[COUNT];

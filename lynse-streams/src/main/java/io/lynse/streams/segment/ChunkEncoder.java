@@ -6,6 +6,8 @@ import io.lynse.streams.segment.ChunkDirectory.ColumnInfo;
 import io.lynse.streams.segment.codec.ByteSink;
 import io.lynse.streams.segment.codec.PackedLongs;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -34,10 +36,15 @@ final class ChunkEncoder {
     /** The columns of the previous event's fields, which the next event usually repeats. */
     private ColumnEncoder[] eventColumns = new ColumnEncoder[0];
 
+    /** The template of the previous event, if the event before it had the same one. */
+    private @Nullable RowTemplate recentTemplate;
+
     private long[] holes = new long[0];
     private long[] times = new long[16];
     private long[] sequences = new long[16];
     private int count;
+    private long minTimeNanos = Long.MAX_VALUE;
+    private long maxTimeNanos = Long.MIN_VALUE;
     private long rawBytes;
     private long inputBytes;
     private long eventHash;
@@ -77,20 +84,37 @@ final class ChunkEncoder {
             fieldsHash += EventHash.ofField(column.nameHash(), field.type(), textHash);
             if (event.offsetInRaw(field) < 0) inputBytes += field.length() + 1;
         }
-        template.truncate(0);
-        RowTemplate.write(event, eventColumns, holes, template);
-        templates.add(count, FieldType.STRING, template.array(), 0, template.size());
+        addTemplate(event);
         times[count] = event.timeNanos();
+        minTimeNanos = Math.min(minTimeNanos, event.timeNanos());
+        maxTimeNanos = Math.max(maxTimeNanos, event.timeNanos());
         sequences[count++] = sequence;
         rawBytes += event.rawLength();
         inputBytes += event.rawLength();
         eventHash += EventHash.of(sequence, event, fieldsHash);
     }
 
+    private void addTemplate(LogEvent event) {
+        if (recentTemplate != null && recentTemplate.describes(event, eventColumns)) {
+            templates.repeat(count);
+            return;
+        }
+        template.truncate(0);
+        RowTemplate.write(event, eventColumns, holes, template);
+        templates.add(count, FieldType.STRING, template.array(), 0, template.size());
+        // Decoding a template pays off only in a run of events that share it.
+        if (!templates.endsWithRepeat()) recentTemplate = null;
+        else if (recentTemplate == null)
+            recentTemplate = new RowTemplate(Arrays.copyOf(template.array(), template.size()));
+    }
+
     private ColumnEncoder column(int position, String name) {
         ColumnEncoder column = eventColumns[position];
-        if (column != null && column.name().equals(name)) return column;
-        column = columns.get(name);
+        return column != null && column.name().equals(name) ? column : findColumn(position, name);
+    }
+
+    private ColumnEncoder findColumn(int position, String name) {
+        ColumnEncoder column = columns.get(name);
         if (column == null) {
             column = new ColumnEncoder(name, columns.size());
             columns.put(name, column);
@@ -116,7 +140,6 @@ final class ChunkEncoder {
                 directory.size() <= PLAIN_DIRECTORY_BYTES_MAX
                         ? FrameWriter.writePlain(directory, out)
                         : frames.write(directory, out);
-        var range = Arrays.stream(times, 0, count).summaryStatistics();
         return new ChunkEntry(
                 out.size(),
                 directoryBytes,
@@ -124,8 +147,8 @@ final class ChunkEncoder {
                 count,
                 rawBytes,
                 inputBytes,
-                range.getMin(),
-                range.getMax(),
+                minTimeNanos,
+                maxTimeNanos,
                 sequences[0],
                 sequences[count - 1],
                 eventHash);
@@ -151,7 +174,9 @@ final class ChunkEncoder {
         var runs = new ByteSink();
         int runCount = 0;
         int start = 0;
-        for (int row = 1; row <= count; row++) {
+        // Sequence numbers ascend, so the first and the last show whether there is a gap.
+        boolean consecutive = sequences[count - 1] - sequences[0] == count - 1;
+        for (int row = consecutive ? count : 1; row <= count; row++) {
             if (row < count && sequences[row] == sequences[row - 1] + 1) continue;
             runs.writeVarint(sequences[start]);
             runs.writeVarint(row - start);

@@ -14,6 +14,7 @@ import io.lynse.streams.segment.codec.ValueList;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -34,6 +35,10 @@ final class ColumnDecoder implements FieldColumn {
     private final FrameReader frames;
     private final ColumnInfo info;
     private final int chunkRows;
+
+    /** Whether every row has the field. */
+    private final boolean dense;
+
     private final ByteSink scratch = new ByteSink();
     private @Nullable ValueList values;
     private int[] types = NONE;
@@ -48,12 +53,13 @@ final class ColumnDecoder implements FieldColumn {
         this.frames = frames;
         this.info = info;
         this.chunkRows = chunkRows;
+        dense = info.rowCount() == chunkRows;
     }
 
     /** Reads the whole column, so that the methods of {@link FieldColumn} cannot fail. */
     ColumnDecoder load() {
         values();
-        if (codes.length == 0) readRows();
+        if (codes.length == 0 && info.rowsBytes() > 0) readRows();
         return this;
     }
 
@@ -85,10 +91,10 @@ final class ColumnDecoder implements FieldColumn {
 
     private int[] readCodes(ByteCursor in, int count) {
         boolean plain = info.valueCount() == count;
-        int[] present =
-                plain || info.valueCount() == 1 ? new int[count] : PackedLongs.readInts(in, count);
+        if (!plain && info.valueCount() > 1) return PackedLongs.readInts(in, count, 1);
+        var present = new int[count];
         if (plain) for (int i = 0; i < count; i++) present[i] = i + 1;
-        else for (int i = 0; i < count; i++) present[i]++;
+        else Arrays.fill(present, 1);
         return present;
     }
 
@@ -103,10 +109,44 @@ final class ColumnDecoder implements FieldColumn {
 
     @Override
     public int code(int row) {
-        if (codes.length == 0) readRows();
+        if (codes.length == 0) {
+            if (dense && info.valueCount() == 1) return 1;
+            if (dense && info.valueCount() == chunkRows) return row + 1;
+            readRows();
+        }
         if (sparseRows.length == 0) return codes[row];
         int position = Arrays.binarySearch(sparseRows, row);
         return position < 0 ? ABSENT : codes[position];
+    }
+
+    @Override
+    public int[] codes() {
+        if (codes.length == 0) readRows();
+        if (sparseRows.length == 0) return codes;
+        var expanded = new int[chunkRows];
+        for (int i = 0; i < sparseRows.length; i++) expanded[sparseRows[i]] = codes[i];
+        return expanded;
+    }
+
+    /** Returns the rows that have one of the values, which are given by their indexes. */
+    BitSet rowsWith(BitSet valueIndexes) {
+        if (valueIndexes.isEmpty() || (dense && info.valueCount() == chunkRows))
+            return (BitSet) valueIndexes.clone();
+        var selected = new byte[codeCount()];
+        for (int i = valueIndexes.nextSetBit(0); i >= 0; i = valueIndexes.nextSetBit(i + 1))
+            selected[i + 1] = 1;
+        int[] all = codes();
+        var words = new long[Math.ceilDiv(chunkRows, Long.SIZE)];
+        for (int word = 0; word < words.length; word++)
+            words[word] = selectedBits(all, word * Long.SIZE, selected);
+        return BitSet.valueOf(words);
+    }
+
+    private static long selectedBits(int[] codes, int from, byte[] selected) {
+        long bits = 0;
+        for (int row = Math.min(codes.length, from + Long.SIZE) - 1; row >= from; row--)
+            bits = (bits << 1) | selected[codes[row]];
+        return bits;
     }
 
     @Override
@@ -166,8 +206,9 @@ final class ColumnDecoder implements FieldColumn {
     /** Returns at least the rows whose value equals one of the lower-case texts. */
     BitSet rowsPossiblyEqual(List<byte[]> texts) {
         var rows = new BitSet();
-        List<byte[]> present =
-                texts.stream().filter(this::mayHaveValue).limit(SEARCHED_TEXTS_MAX + 1).toList();
+        var present = new ArrayList<byte[]>();
+        for (int i = 0; i < texts.size() && present.size() <= SEARCHED_TEXTS_MAX; i++)
+            if (mayHaveValue(texts.get(i))) present.add(texts.get(i));
         if (present.isEmpty()) return rows;
         if (info.bloomPages() == 0
                 || present.size() > SEARCHED_TEXTS_MAX
@@ -177,10 +218,6 @@ final class ColumnDecoder implements FieldColumn {
         }
         var matches = new BitSet();
         for (byte[] text : present) matches.or(values().search(text));
-        for (int row = 0; row < chunkRows && !matches.isEmpty(); row++) {
-            int code = code(row);
-            if (code != ABSENT && matches.get(code - 1)) rows.set(row);
-        }
-        return rows;
+        return rowsWith(matches);
     }
 }

@@ -14,6 +14,7 @@ import io.lynse.streams.segment.codec.ValueList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Collects and encodes one column of a chunk. Its cost is proportional to its number of values. */
 final class ColumnEncoder {
@@ -28,8 +29,12 @@ final class ColumnEncoder {
     private final int index;
     private final BytesDictionary dictionary = new BytesDictionary();
     private final int[] rowsOfType = new int[TYPE_COUNT];
-    private int[] rows = new int[2];
+
+    /** The row of each id. It is empty as long as no row has lacked the field. */
+    private int[] rows = {};
+
     private int[] ids = new int[2];
+    private int lastRow = -1;
     private int count;
 
     ColumnEncoder(String name, int index) {
@@ -52,17 +57,38 @@ final class ColumnEncoder {
 
     /** Adds the value of a row after the previous one, and returns the hash of its text. */
     long add(int row, FieldType type, byte[] bytes, int offset, int length) {
-        if (count > 0 && rows[count - 1] == row)
+        if (lastRow == row)
             throw new IllegalArgumentException("an event has two fields named " + name);
-        if (count == rows.length) {
-            rows = Arrays.copyOf(rows, 4 * count);
-            ids = Arrays.copyOf(ids, 4 * count);
-        }
+        lastRow = row;
+        if (count == ids.length) ids = Arrays.copyOf(ids, 4 * count);
+        if (row != count) recordRow(row);
         long hash = EventHash.ofText(bytes, offset, length);
-        rows[count] = row;
         ids[count++] = dictionary.add(bytes, offset, length, type.code(), hash);
         rowsOfType[type.code()]++;
         return hash;
+    }
+
+    /** Adds the previous value again, in a column that every row has. */
+    void repeat(int row) {
+        lastRow = row;
+        if (count == ids.length) ids = Arrays.copyOf(ids, 4 * count);
+        ids[count] = ids[count - 1];
+        rowsOfType[dictionary.tag(ids[count++])]++;
+    }
+
+    /** Returns whether the last two values are equal. */
+    boolean endsWithRepeat() {
+        return count > 1 && ids[count - 1] == ids[count - 2];
+    }
+
+    private void recordRow(int row) {
+        if (rows.length == 0) rows = firstRows(ids.length);
+        else if (rows.length < ids.length) rows = Arrays.copyOf(rows, ids.length);
+        rows[count] = row;
+    }
+
+    private static int[] firstRows(int count) {
+        return IntStream.range(0, count).toArray();
     }
 
     /** Appends the column. A column that is never searched by value needs no Bloom filter. */
@@ -79,7 +105,8 @@ final class ColumnEncoder {
         int valuesBytes = frames.write(content, out);
 
         content.truncate(0);
-        if (count < chunkRows) PackedLongs.write(rows, count, content);
+        if (count < chunkRows)
+            PackedLongs.write(rows.length == 0 ? firstRows(count) : rows, count, content);
         if (stored.length > 1 && stored.length < count) PackedLongs.write(ids, count, content);
         int rowsBytes = content.size() == 0 ? 0 : frames.write(content, out);
 

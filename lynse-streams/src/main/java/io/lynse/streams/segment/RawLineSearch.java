@@ -22,6 +22,9 @@ import java.util.BitSet;
 final class RawLineSearch {
     private static final int[] NO_COLUMNS = new int[0];
 
+    /** Up to this many templates, a pass over whole columns per template beats testing each row. */
+    private static final int COLUMN_PASS_TEMPLATES_MAX = 4;
+
     /**
      * How to test the rows of one template. Its pieces are numbered in order: literal i is piece
      * 2i, and hole i is piece 2i + 1.
@@ -74,6 +77,39 @@ final class RawLineSearch {
     }
 
     private BitSet matchingRows(BitSet candidates) {
+        int templateCount = chunk.templateColumn().info().valueCount();
+        if (templateCount > COLUMN_PASS_TEMPLATES_MAX) return testEachRow(candidates);
+        var matches = new BitSet();
+        for (int code = 1; code <= templateCount; code++) {
+            RowTest test = plan(chunk.template(code));
+            if (test.never()) continue;
+            var rows = (BitSet) candidates.clone();
+            if (templateCount > 1) {
+                var template = new BitSet();
+                template.set(code - 1);
+                rows.and(chunk.templateColumn().rowsWith(template));
+            }
+            retainPassing(test, rows);
+            matches.or(rows);
+        }
+        return matches;
+    }
+
+    /** Clears the rows that fail the test of their common template. */
+    private void retainPassing(RowTest test, BitSet rows) {
+        if (test.always) return;
+        if (test.firstPiece >= 0) {
+            for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1))
+                if (!passes(test, row)) rows.clear(row);
+            return;
+        }
+        var passing = new BitSet();
+        for (int column : test.columns)
+            passing.or(chunk.column(column).rowsWith(matchingValues(column)));
+        rows.and(passing);
+    }
+
+    private BitSet testEachRow(BitSet candidates) {
         ColumnDecoder templates = chunk.templateColumn();
         var matches = new BitSet();
         @Nullable RowTest[] tests = new RowTest[templates.codeCount()];

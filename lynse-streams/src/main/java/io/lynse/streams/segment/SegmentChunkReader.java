@@ -9,6 +9,7 @@ import io.lynse.streams.segment.codec.ByteSink;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,7 +106,8 @@ final class SegmentChunkReader implements ChunkReader {
 
     @Override
     public void retainPossiblyEqual(String field, List<String> asciiTexts, BitSet rows) {
-        List<byte[]> texts = asciiTexts.stream().map(SegmentChunkReader::lowerCase).toList();
+        var texts = new ArrayList<byte[]>(asciiTexts.size());
+        for (String text : asciiTexts) texts.add(lowerCase(text));
         ColumnDecoder column = file.readForQuery(this::decoder).column(field);
         if (column == null) rows.clear();
         else rows.and(file.readForQuery(() -> column.rowsPossiblyEqual(texts)));

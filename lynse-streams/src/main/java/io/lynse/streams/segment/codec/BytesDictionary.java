@@ -1,5 +1,7 @@
 package io.lynse.streams.segment.codec;
 
+import io.lynse.query.event.ByteWords;
+
 import java.util.Arrays;
 
 /**
@@ -7,13 +9,16 @@ import java.util.Arrays;
  * appearance. Not thread-safe.
  */
 public final class BytesDictionary {
+    /** Each collision is a mispredicted branch, which costs more than the unused slots. */
+    private static final int SLOTS_PER_ENTRY = 4;
+
     private final ByteSink text = new ByteSink();
     private int[] offsets = new int[3];
     private long[] hashes = new long[2];
     private byte[] tags = new byte[2];
 
-    /** An open-addressing table of id + 1, at most half full. */
-    private int[] slots = new int[4];
+    /** An open-addressing table of id + 1, at most a quarter full. */
+    private int[] slots = new int[SLOTS_PER_ENTRY * 2];
 
     private int size;
 
@@ -25,14 +30,13 @@ public final class BytesDictionary {
             int id = slots[slot] - 1;
             if (hashes[id] == hash
                     && tags[id] == tag
-                    && Arrays.equals(
-                            text.array(),
-                            offsets[id],
-                            offsets[id + 1],
-                            bytes,
-                            offset,
-                            offset + length)) return id;
+                    && length(id) == length
+                    && ByteWords.equal(text.array(), offsets[id], bytes, offset, length)) return id;
         }
+        return insert(slot, bytes, offset, length, tag, hash);
+    }
+
+    private int insert(int slot, byte[] bytes, int offset, int length, int tag, long hash) {
         text.write(bytes, offset, length);
         hashes[size] = hash;
         tags[size] = (byte) tag;
@@ -47,7 +51,7 @@ public final class BytesDictionary {
         offsets = Arrays.copyOf(offsets, capacity + 1);
         hashes = Arrays.copyOf(hashes, capacity);
         tags = Arrays.copyOf(tags, capacity);
-        slots = new int[2 * capacity];
+        slots = new int[SLOTS_PER_ENTRY * capacity];
         int mask = slots.length - 1;
         for (int id = 0; id < size; id++) {
             int slot = (int) hashes[id] & mask;

@@ -30,64 +30,68 @@ public final class PackedLongs {
 
     /** Writes the values from {@code from} to before {@code to}, which must be at least one. */
     public static void write(long[] values, int from, int to, ByteSink out) {
-        var deltas = new long[to - from - 1];
-        for (int i = 0; i < deltas.length; i++) deltas[i] = values[from + i + 1] - values[from + i];
-        if (Long.SIZE + bits(deltas, 0, deltas.length) < bits(values, from, to)) {
-            out.writeByte(DELTA);
-            out.writeSigned(values[from]);
-            writeGroups(deltas, 0, deltas.length, out);
-        } else {
-            out.writeByte(DIRECT);
-            writeGroups(values, from, to, out);
-        }
+        boolean delta =
+                Long.SIZE + bits(values, from + 1, to, DELTA) < bits(values, from, to, DIRECT);
+        int mode = delta ? DELTA : DIRECT;
+        out.writeByte(mode);
+        if (delta) out.writeSigned(values[from]);
+        for (int start = from + mode; start < to; start += GROUP_SIZE)
+            writeGroup(values, start, Math.min(to, start + GROUP_SIZE), mode, out);
     }
 
-    private static long bits(long[] values, int from, int to) {
+    /** Returns the number that a mode stores for a value. */
+    private static long stored(long[] values, int index, int mode) {
+        return values[index] - mode * values[index - mode];
+    }
+
+    /** The least of some numbers, and the bits that the distance of each from it needs. */
+    private record NumberRange(long base, int width) {}
+
+    private static NumberRange range(long[] values, int from, int to, int mode) {
+        long min = Long.MAX_VALUE;
+        long max = Long.MIN_VALUE;
+        for (int i = from; i < to; i++) {
+            long number = stored(values, i, mode);
+            if (number < min) min = number;
+            if (number > max) max = number;
+        }
+        int width = Long.SIZE - Long.numberOfLeadingZeros(max - min);
+        return new NumberRange(min, width > UNALIGNED_WIDTH_MAX ? Long.SIZE : width);
+    }
+
+    private static long bits(long[] values, int from, int to, int mode) {
         long bits = 0;
         for (int start = from; start < to; start += GROUP_SIZE) {
             int end = Math.min(to, start + GROUP_SIZE);
-            bits += (long) (end - start) * width(values, start, end, min(values, start, end));
+            bits += (long) (end - start) * range(values, start, end, mode).width;
         }
         return bits;
     }
 
-    private static long min(long[] values, int from, int to) {
-        long min = Long.MAX_VALUE;
-        for (int i = from; i < to; i++) min = Math.min(min, values[i]);
-        return min;
-    }
-
-    private static int width(long[] values, int from, int to, long base) {
-        long usedBits = 0;
-        for (int i = from; i < to; i++) usedBits |= values[i] - base;
-        int width = Long.SIZE - Long.numberOfLeadingZeros(usedBits);
-        return width > UNALIGNED_WIDTH_MAX ? Long.SIZE : width;
-    }
-
-    private static void writeGroups(long[] values, int from, int to, ByteSink out) {
-        for (int start = from; start < to; start += GROUP_SIZE) {
-            int end = Math.min(to, start + GROUP_SIZE);
-            long base = min(values, start, end);
-            int width = width(values, start, end, base);
-            out.writeSigned(base);
-            out.writeByte(width);
-            if (width == 0) continue;
-            int groupEnd = out.size() + Math.ceilDiv((end - start) * width, Byte.SIZE);
-            long word = 0;
-            int filled = 0;
-            for (int i = start; i < end; i++) {
-                long value = values[i] - base;
-                word |= value << filled;
-                filled += width;
-                if (filled >= Long.SIZE) {
-                    out.writeLong(word);
-                    filled -= Long.SIZE;
-                    word = filled == 0 ? 0 : value >>> (width - filled);
-                }
+    private static void writeGroup(long[] values, int from, int to, int mode, ByteSink out) {
+        NumberRange range = range(values, from, to, mode);
+        int width = range.width;
+        out.writeSigned(range.base);
+        out.writeByte(width);
+        if (width == 0) return;
+        int length = Math.ceilDiv((to - from) * width, Byte.SIZE);
+        int at = out.extend(length + Long.BYTES);
+        out.truncate(at + length);
+        byte[] bytes = out.array();
+        long word = 0;
+        int filled = 0;
+        for (int i = from; i < to; i++) {
+            long value = stored(values, i, mode) - range.base;
+            word |= value << filled;
+            filled += width;
+            if (filled >= Long.SIZE) {
+                ByteCursor.LONGS.set(bytes, at, word);
+                at += Long.BYTES;
+                filled -= Long.SIZE;
+                word = filled == 0 ? 0 : value >>> (width - filled);
             }
-            out.writeLong(word);
-            out.truncate(groupEnd);
         }
+        ByteCursor.LONGS.set(bytes, at, word);
     }
 
     /** Reads into a range of an array. The input needs 8 readable bytes after the list. */
@@ -96,7 +100,15 @@ public final class PackedLongs {
         if (delta) into[from] = in.readSigned();
         for (int start = delta ? from + 1 : from; start < to; start += GROUP_SIZE)
             readGroup(in, into, start, Math.min(to, start + GROUP_SIZE));
-        if (delta) for (int i = from + 1; i < to; i++) into[i] += into[i - 1];
+        if (delta) accumulate(into, from, to);
+    }
+
+    private static void accumulate(long[] values, int from, int to) {
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += values[i];
+            values[i] = sum;
+        }
     }
 
     public static long[] readLongs(ByteCursor in, int count) {
@@ -106,17 +118,42 @@ public final class PackedLongs {
     }
 
     public static int[] readInts(ByteCursor in, int count) {
+        return readInts(in, count, 0);
+    }
+
+    /** Reads numbers that fit into an int, and adds {@code addend} to each. */
+    public static int[] readInts(ByteCursor in, int count, int addend) {
         var values = new int[count];
-        var group = new long[Math.min(count, GROUP_SIZE)];
         boolean delta = in.readByte() == DELTA;
-        if (delta) values[0] = (int) in.readSigned();
-        for (int start = delta ? 1 : 0; start < count; start += GROUP_SIZE) {
-            int size = Math.min(GROUP_SIZE, count - start);
-            readGroup(in, group, 0, size);
-            for (int i = 0; i < size; i++) values[start + i] = (int) group[i];
-        }
+        if (delta) values[0] = (int) in.readSigned() + addend;
+        for (int start = delta ? 1 : 0; start < count; start += GROUP_SIZE)
+            readGroup(in, values, start, Math.min(count, start + GROUP_SIZE), delta ? 0 : addend);
         if (delta) for (int i = 1; i < count; i++) values[i] += values[i - 1];
         return values;
+    }
+
+    /** Reads into a range that holds zeros. */
+    private static void readGroup(ByteCursor in, int[] into, int from, int to, int addend) {
+        int base = (int) in.readSigned() + addend;
+        int width = in.readByte();
+        if (width == 0 && base == 0) return;
+        int mask = width >= Integer.SIZE ? -1 : (1 << width) - 1;
+        byte[] bytes = in.array();
+        int start = in.skip(Math.ceilDiv((to - from) * width, Byte.SIZE));
+        int i = from;
+        // One word holds at least four numbers of the widths that dictionary codes have.
+        int bit = 0;
+        for (; width <= UNALIGNED_WIDTH_MAX / 4 && i + 4 <= to; i += 4, bit += 4 * width) {
+            long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3)) >>> (bit & 7);
+            into[i] = base + ((int) word & mask);
+            into[i + 1] = base + ((int) (word >>>= width) & mask);
+            into[i + 2] = base + ((int) (word >>>= width) & mask);
+            into[i + 3] = base + ((int) (word >>> width) & mask);
+        }
+        for (; i < to; i++, bit += width) {
+            long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3));
+            into[i] = base + ((int) (word >>> (bit & 7)) & mask);
+        }
     }
 
     private static void readGroup(ByteCursor in, long[] into, int from, int to) {
@@ -125,7 +162,16 @@ public final class PackedLongs {
         long mask = width == Long.SIZE ? -1 : (1L << width) - 1;
         byte[] bytes = in.array();
         int start = in.skip(Math.ceilDiv((to - from) * width, Byte.SIZE));
-        for (int i = from, bit = 0; i < to; i++, bit += width) {
+        int i = from;
+        int bit = 0;
+        for (; width <= UNALIGNED_WIDTH_MAX / 4 && i + 4 <= to; i += 4, bit += 4 * width) {
+            long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3)) >>> (bit & 7);
+            into[i] = base + (word & mask);
+            into[i + 1] = base + ((word >>>= width) & mask);
+            into[i + 2] = base + ((word >>>= width) & mask);
+            into[i + 3] = base + ((word >>> width) & mask);
+        }
+        for (; i < to; i++, bit += width) {
             long word = (long) ByteCursor.LONGS.get(bytes, start + (bit >>> 3));
             into[i] = base + ((word >>> (bit & 7)) & mask);
         }

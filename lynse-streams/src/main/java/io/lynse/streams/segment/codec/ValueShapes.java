@@ -68,17 +68,53 @@ final class ValueShapes {
         var shapeOfValue = new int[ids.length];
         var shape = new ByteSink();
         for (int i = 0; i < ids.length; i++) {
-            shape.truncate(0);
-            shape.write(values.array(), values.start(ids[i]), values.length(ids[i]));
-            replaceDigits(shape.array(), shape.size(), radix);
-            long hash = HASHER.hashBytesToLong(shape.array(), 0, shape.size());
-            shapeOfValue[i] = shapes.add(shape.array(), 0, shape.size(), 0, hash);
+            shapeOfValue[i] =
+                    addShape(
+                            values,
+                            ids[i],
+                            radix,
+                            shape,
+                            shapes,
+                            i == 0 ? -1 : shapeOfValue[i - 1]);
             if (shapes.size() > ids.length / VALUES_PER_SHAPE_MIN) return null;
         }
         var positions = new int[shapes.size()][];
         Arrays.setAll(
                 positions, id -> findDigits(shapes.array(), shapes.start(id), shapes.end(id)));
         return new Draft(shapes, shapeOfValue, positions);
+    }
+
+    /** Returns the id of a value's shape, which is usually that of the previous value. */
+    private static int addShape(
+            BytesDictionary values,
+            int id,
+            int radix,
+            ByteSink scratch,
+            BytesDictionary shapes,
+            int previous) {
+        int length = values.length(id);
+        if (previous >= 0
+                && shapes.length(previous) == length
+                && hasShape(
+                        values.array(),
+                        values.start(id),
+                        shapes.array(),
+                        shapes.start(previous),
+                        length,
+                        radix)) return previous;
+        scratch.truncate(0);
+        scratch.write(values.array(), values.start(id), length);
+        replaceDigits(scratch.array(), length, radix);
+        return shapes.add(
+                scratch.array(), 0, length, 0, HASHER.hashBytesToLong(scratch.array(), 0, length));
+    }
+
+    private static boolean hasShape(
+            byte[] value, int start, byte[] shape, int shapeStart, int length, int radix) {
+        byte[] table = radix == HEX ? HEX_SHAPE : DECIMAL_SHAPE;
+        for (int i = 0; i < length; i++)
+            if (table[value[start + i] & 0xFF] != shape[shapeStart + i]) return false;
+        return true;
     }
 
     static void replaceDigits(byte[] bytes, int length, int radix) {
