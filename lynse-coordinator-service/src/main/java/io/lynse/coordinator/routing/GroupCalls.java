@@ -13,6 +13,7 @@ import io.lynse.model.cluster.ShardGroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -154,9 +155,28 @@ public final class GroupCalls implements AutoCloseable {
     /** Runs one call per item in parallel, and returns all results in item order. */
     public <I, T> List<Result<T>> inParallel(List<I> items, Function<I, T> call) {
         if (items.size() == 1) return List.of(result(items.getFirst(), call));
-        var running = new ArrayList<Future<Result<T>>>(items.size());
+        return awaitResults(start(items, call));
+    }
+
+    /**
+     * Like {@link #inParallel}, but runs the last call on this thread, which saves two thread
+     * hand-offs. An interrupt therefore ends that call.
+     */
+    public <I, T> List<Result<T>> inParallelWithCaller(List<I> items, Function<I, T> call) {
+        if (items.isEmpty()) return List.of();
+        List<Future<Result<T>>> running = start(items.subList(0, items.size() - 1), call);
+        running.add(CompletableFuture.completedFuture(result(items.getLast(), call)));
+        return awaitResults(running);
+    }
+
+    private <I, T> List<Future<Result<T>>> start(List<I> items, Function<I, T> call) {
+        var running = new ArrayList<Future<Result<T>>>(items.size() + 1);
         for (I item : items) running.add(threads.submit(() -> result(item, call)));
-        var results = new ArrayList<Result<T>>(items.size());
+        return running;
+    }
+
+    private static <T> List<Result<T>> awaitResults(List<Future<Result<T>>> running) {
+        var results = new ArrayList<Result<T>>(running.size());
         for (Future<Result<T>> future : running) results.add(awaitResult(future));
         return results;
     }

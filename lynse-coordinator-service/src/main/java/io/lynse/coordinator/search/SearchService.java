@@ -153,7 +153,7 @@ public final class SearchService {
         // use its buffers.
         List<ShardGroupId> targets = collection.table().groups();
         var results =
-                groups.inParallel(
+                groups.inParallelWithCaller(
                         targets,
                         group ->
                                 memory.whileRetained(

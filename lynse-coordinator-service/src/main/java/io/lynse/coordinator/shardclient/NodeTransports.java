@@ -6,14 +6,18 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.stub.MetadataUtils;
 import io.lynse.coordinator.shardclient.ProbeOutcome.Contact;
 import io.lynse.model.Deadline;
 import io.lynse.model.cluster.HostedUri;
+import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchRequest;
 import io.lynse.wire.v1.ShardGrpc;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,12 +33,19 @@ final class NodeTransports {
     private final ManagedChannel grpc;
     private final ShardGrpc.ShardBlockingV2Stub grpcStub;
     private final ShardGrpc.@Nullable ShardBlockingV2Stub httpStub;
+    private final SearchMultiplexer searches;
     private volatile Transport current = Transport.GRPC;
 
     private NodeTransports(ManagedChannel grpc, Channel calls, @Nullable HttpChannel http) {
         this.grpc = grpc;
         this.grpcStub = ShardGrpc.newBlockingV2Stub(calls);
         this.httpStub = http == null ? null : ShardGrpc.newBlockingV2Stub(http);
+        this.searches =
+                new SearchMultiplexer(
+                        () -> {
+                            reconnectIfFailed(grpc);
+                            return calls;
+                        });
     }
 
     static NodeTransports toShardNode(ManagedChannel grpc, HttpChannel http) {
@@ -70,17 +81,26 @@ final class NodeTransports {
     }
 
     ShardGrpc.ShardBlockingV2Stub stub(Transport transport, Deadline deadline) {
-        // Reconnect to a restarted node immediately, instead of waiting for gRPC's exponential
-        // backoff.
-        if (transport == Transport.GRPC
-                && grpc.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            grpc.resetConnectBackoff();
-        }
+        if (transport == Transport.GRPC) reconnectIfFailed(grpc);
         ShardGrpc.ShardBlockingV2Stub stub = transport == Transport.GRPC ? grpcStub : httpStub;
         if (stub == null) {
             throw new IllegalArgumentException("a hosted member has no HTTP transport");
         }
         return stub.withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Reconnects to a restarted node immediately, instead of after gRPC's exponential backoff. */
+    private static void reconnectIfFailed(ManagedChannel grpc) {
+        if (grpc.getState(false) == ConnectivityState.TRANSIENT_FAILURE) grpc.resetConnectBackoff();
+    }
+
+    /** Runs a search on a shared call if possible, and otherwise on a call of its own. */
+    SearchReply search(SearchRequest request, Deadline deadline)
+            throws StatusException, InterruptedException {
+        Transport transport = current;
+        Optional<SearchReply> reply =
+                transport == Transport.GRPC ? searches.search(request, deadline) : Optional.empty();
+        return reply.isPresent() ? reply.get() : stub(transport, deadline).search(request);
     }
 
     /** Returns how far the connection got for a call that has just failed with this status. */

@@ -231,7 +231,7 @@ public final class ShardClient {
                         .setVector(Wire.vector(query.vector()))
                         .build();
         SearchReply reply =
-                calls.call(CallErrors.Kind.READ, () -> calls.stub(deadline).search(request));
+                calls.call(CallErrors.Kind.READ, () -> transports.search(request, deadline));
         memory.countHeap(QUERY_BYTES + HIT_COPIES * reply.getSerializedSize());
         Hits hits = calls.decode(reply.getHits(), Wire::hits);
         return new GroupHits(List.of(hits), reply.getHoldsTextIds());

@@ -41,6 +41,8 @@ import io.lynse.wire.v1.IndexReport;
 import io.lynse.wire.v1.ListBlobKeysRequest;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
+import io.lynse.wire.v1.NumberedSearch;
+import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ReadBlobRequest;
@@ -326,6 +328,12 @@ public final class FakeShard extends ShardGrpc.ShardImplBase implements AutoClos
                             .setHoldsTextIds(collection.holdsTextIds())
                             .build();
                 });
+    }
+
+    @Override
+    public StreamObserver<NumberedSearch> multiplexSearch(
+            StreamObserver<NumberedSearchResult> results) {
+        return new FakeMultiplexSearch(this, results);
     }
 
     @Override

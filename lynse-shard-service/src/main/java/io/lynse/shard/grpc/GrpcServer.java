@@ -28,6 +28,7 @@ import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.v1.MetadataOwnerGrpc;
 import io.lynse.wire.v1.RaftExchangeGrpc;
 import io.lynse.wire.v1.ReplicationGrpc;
+import io.lynse.wire.v1.ShardGrpc;
 
 import org.jspecify.annotations.Nullable;
 
@@ -275,10 +276,18 @@ public final class GrpcServer {
     /**
      * Runs Raft, metadata and replication calls on dedicated platform threads. Virtual threads are
      * not time-sliced, so heartbeats would otherwise wait behind CPU-bound calls.
+     *
+     * <p>A {@code MultiplexSearch} call stays on the transport thread, because it only starts a
+     * thread for each search.
      */
     record ControlExecutorSupplier(Executor controlExecutor) implements ServerCallExecutorSupplier {
         @Override
         public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+            if (ShardGrpc.getMultiplexSearchMethod()
+                    .getFullMethodName()
+                    .equals(call.getMethodDescriptor().getFullMethodName())) {
+                return Runnable::run;
+            }
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());
             return CONTROL_SERVICES.contains(service) ? controlExecutor : null;
         }

@@ -149,7 +149,7 @@ public final class HostServer implements AutoCloseable {
         owners.close();
     }
 
-    /** Selects an executor for every call, so that no service runs on a transport thread. */
+    /** Selects an executor for every call, so that no service blocks a transport thread. */
     private final class HostExecutorSupplier implements ServerCallExecutorSupplier {
         private final ServerCallExecutorSupplier control =
                 new GrpcServer.ControlExecutorSupplier(controlExecutor);

@@ -46,10 +46,14 @@ final class Replies {
     }
 
     static StatusRuntimeException status(RuntimeException failure) {
-        if (failure instanceof LynseException known) return GrpcErrors.toGrpc(known.error());
+        return GrpcErrors.toGrpc(error(failure));
+    }
+
+    /** Returns the error for the caller, and logs an unexpected failure. */
+    static LynseError error(Throwable failure) {
+        if (failure instanceof LynseException known) return known.error();
         log.atError().setCause(failure).log("gRPC call failed with an unexpected error");
-        return GrpcErrors.toGrpc(
-                new LynseError.Internal("internal error, see the log of the node"));
+        return new LynseError.Internal("internal error, see the log of the node");
     }
 
     /**

@@ -62,6 +62,8 @@ import io.lynse.wire.v1.IndexReport;
 import io.lynse.wire.v1.ListBlobKeysRequest;
 import io.lynse.wire.v1.ListCollectionsReply;
 import io.lynse.wire.v1.ListCollectionsRequest;
+import io.lynse.wire.v1.NumberedSearch;
+import io.lynse.wire.v1.NumberedSearchResult;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.QueryEventsReply;
@@ -97,7 +99,7 @@ import java.util.function.Supplier;
 
 /**
  * Implements the {@code Shard} gRPC service for one engine. Its methods run on virtual threads and
- * may block.
+ * may block, except for {@link #multiplexSearch}, which runs on a transport thread.
  */
 final class ShardService extends ShardGrpc.ShardImplBase {
 
@@ -126,7 +128,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
      * @param entryBytesMax the size limit of an entry or query batch
      * @param version the build version, reported in probes
      * @param staleEpochCounter the counter of calls with an old epoch, reported in probes
-     * @param executor runs the chunked responses
+     * @param executor runs the chunked responses and multiplexed searches
      */
     ShardService(
             Engine engine,
@@ -181,11 +183,25 @@ final class ShardService extends ShardGrpc.ShardImplBase {
 
     @Override
     public void search(SearchRequest request, StreamObserver<SearchReply> reply) {
-        Replies.respond(Replies.toleratingCancel(reply), () -> searchReply(request));
+        Replies.respond(
+                Replies.toleratingCancel(reply), () -> searchReply(request, Deadlines.current()));
     }
 
-    private SearchReply searchReply(SearchRequest request) {
-        requireReadable(request.getFence());
+    @Override
+    public StreamObserver<NumberedSearch> multiplexSearch(
+            StreamObserver<NumberedSearchResult> results) {
+        Deadline deadline = Deadlines.current();
+        String method = ShardGrpc.getMultiplexSearchMethod().getFullMethodName();
+        return new MultiplexedSearches(
+                results,
+                executor,
+                request -> searchReply(request, deadline),
+                error -> staleEpochCounter.record(method, error));
+    }
+
+    private SearchReply searchReply(SearchRequest request, Deadline deadline) {
+        ReadFence fence = request.getFence();
+        member.read(Fences.fence(fence), Fences.consistency(fence), deadline);
         CollectionId collection = collection(request.getOptions().getCollectionId());
         float[] vector = Replies.decode("vector", () -> Wire.vector(request.getVector()));
         try (RequestMemory memory = memoryFactory.get()) {
@@ -194,7 +210,7 @@ final class ShardService extends ShardGrpc.ShardImplBase {
                             collection,
                             new Query(vector, SearchHandlers.options(request.getOptions())),
                             memory,
-                            Deadlines.current());
+                            deadline);
             return SearchReply.newBuilder()
                     .setHits(Wire.hits(hits))
                     .setHoldsTextIds(holdsTextIds(collection))

@@ -7,6 +7,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.lynse.error.GrpcErrors;
+import io.lynse.error.LynseError;
 import io.lynse.error.LynseError.StaleEpoch;
 import io.lynse.model.cluster.Epoch;
 
@@ -50,6 +51,13 @@ final class StaleEpochCounter implements ServerInterceptor {
                     }
                 },
                 headers);
+    }
+
+    /** Counts an error that a call returns in a message instead of its status. */
+    void record(String call, LynseError error) {
+        if (error instanceof StaleEpoch(Epoch given, Epoch current)) {
+            recordRejection(call, given, current);
+        }
     }
 
     private void recordRejection(String call, Epoch given, Epoch current) {

@@ -45,6 +45,7 @@ import io.lynse.wire.v1.GroupView;
 import io.lynse.wire.v1.HostGrpc;
 import io.lynse.wire.v1.HostReport;
 import io.lynse.wire.v1.MemberRef;
+import io.lynse.wire.v1.NumberedSearch;
 import io.lynse.wire.v1.ProbeReply;
 import io.lynse.wire.v1.ProbeRequest;
 import io.lynse.wire.v1.ShardGrpc;
@@ -119,6 +120,23 @@ class ReplicaHostIT {
         assertThat(registry.get("lynse.member.last.lsn").tag("member", FIRST).gauge().value())
                 .isEqualTo((double) status(FIRST).getLastLsn());
         assertAbsent("g02-3");
+    }
+
+    @Test
+    void aMultiplexedSearchReachesItsMemberAndEndsWhenTheMemberStops() throws Exception {
+        probe(FIRST, view(FIRST).build());
+        var call =
+                ShardGrpc.newBlockingV2Stub(channelTo(FIRST))
+                        .withDeadlineAfter(5, TimeUnit.MINUTES)
+                        .multiplexSearch();
+        var search = NumberedSearch.newBuilder();
+        search.getRequestBuilder().getFenceBuilder().setGroup(groupOf(FIRST)).setPrimaryEpoch(1);
+        search.getRequestBuilder().getOptionsBuilder().setCollectionId(7);
+        call.write(search.build());
+        assertThat(call.read().getError().getNotFound().getKind()).isEqualTo("collection");
+
+        host.reconcile(image(CLUSTER, 11, 3, SECOND));
+        assertStatus(call::read, Status.Code.UNAVAILABLE);
     }
 
     @Test

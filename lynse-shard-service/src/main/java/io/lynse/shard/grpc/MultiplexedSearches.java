@@ -1,0 +1,127 @@
+package io.lynse.shard.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lynse.error.GrpcErrors;
+import io.lynse.error.LynseError;
+import io.lynse.wire.ErrorWire;
+import io.lynse.wire.MultiplexLimits;
+import io.lynse.wire.v1.NumberedSearch;
+import io.lynse.wire.v1.NumberedSearchResult;
+import io.lynse.wire.v1.SearchReply;
+import io.lynse.wire.v1.SearchRequest;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Serves one {@code MultiplexSearch} call. Each search runs on its own thread, so a slow or failed
+ * search does not affect the others. The callbacks run on a transport thread and must not block.
+ */
+final class MultiplexedSearches implements StreamObserver<NumberedSearch> {
+    private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+
+    private final ServerCallStreamObserver<NumberedSearchResult> results;
+    private final Executor executor;
+    private final Function<SearchRequest, SearchReply> handler;
+    private final Consumer<LynseError> errorListener;
+
+    // Guarded by this.
+    private int received;
+    private int finished;
+    private boolean halfClosed;
+    private boolean closed;
+
+    /**
+     * Accepts the call.
+     *
+     * @param handler runs one search, and may block
+     * @param errorListener receives the error of each failed search
+     */
+    MultiplexedSearches(
+            StreamObserver<NumberedSearchResult> results,
+            Executor executor,
+            Function<SearchRequest, SearchReply> handler,
+            Consumer<LynseError> errorListener) {
+        this.results = Replies.toleratingCancel(results);
+        this.executor = executor;
+        this.handler = handler;
+        this.errorListener = errorListener;
+        this.results.disableAutoRequest();
+        // The additional message reveals a caller that exceeds the limit.
+        this.results.request(MultiplexLimits.SEARCHES_MAX + 1);
+    }
+
+    @Override
+    public void onNext(NumberedSearch search) {
+        if (!admit()) return;
+        try {
+            executor.execute(() -> run(search));
+        } catch (RejectedExecutionException stopping) {
+            fail(new LynseError.Unavailable("the node is stopping", RETRY_AFTER));
+        }
+    }
+
+    private synchronized boolean admit() {
+        if (++received > MultiplexLimits.SEARCHES_MAX) {
+            fail(
+                    LynseError.invalid(
+                            "request",
+                            "a call may carry at most "
+                                    + MultiplexLimits.SEARCHES_MAX
+                                    + " searches"));
+        }
+        return !closed;
+    }
+
+    private void run(NumberedSearch search) {
+        var result = NumberedSearchResult.newBuilder().setNumber(search.getNumber());
+        try {
+            SearchReply reply = handler.apply(search.getRequest());
+            if (reply.getSerializedSize() > MultiplexLimits.REPLY_BYTES_MAX) {
+                result.setTooLarge(true);
+            } else {
+                result.setReply(reply);
+            }
+        } catch (RuntimeException | Error failure) {
+            // Without a result, the caller would wait until the deadline.
+            LynseError error = Replies.error(failure);
+            errorListener.accept(error);
+            result.setError(ErrorWire.detail(error));
+        }
+        send(result.build());
+    }
+
+    private synchronized void send(NumberedSearchResult result) {
+        if (closed) return;
+        results.onNext(result);
+        finished++;
+        completeIfFinished();
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+        halfClosed = true;
+        completeIfFinished();
+    }
+
+    @Override
+    public synchronized void onError(Throwable cancelled) {
+        closed = true;
+    }
+
+    private void completeIfFinished() {
+        if (closed || !halfClosed || finished < received) return;
+        closed = true;
+        results.onCompleted();
+    }
+
+    private synchronized void fail(LynseError error) {
+        if (closed) return;
+        closed = true;
+        results.onError(GrpcErrors.toGrpc(error));
+    }
+}

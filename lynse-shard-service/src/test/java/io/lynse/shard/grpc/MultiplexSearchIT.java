@@ -1,0 +1,84 @@
+package io.lynse.shard.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.StreamObserver;
+import io.lynse.error.LynseError;
+import io.lynse.model.RowId;
+import io.lynse.model.cluster.Epoch;
+import io.lynse.model.field.Fields;
+import io.lynse.wire.ErrorWire;
+import io.lynse.wire.MultiplexLimits;
+import io.lynse.wire.v1.NumberedSearch;
+import io.lynse.wire.v1.NumberedSearchResult;
+import io.lynse.wire.v1.ProbeRequest;
+import io.lynse.wire.v1.SearchRequest;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Tests the call that carries several independent searches. */
+class MultiplexSearchIT extends PromotedShard {
+
+    @Test
+    void eachSearchHasItsOwnOutcome() {
+        Fields large = Fields.of(Map.of("text", "x".repeat(MultiplexLimits.REPLY_BYTES_MAX)));
+        add(
+                1,
+                List.of(RowId.of(1), RowId.of(2)),
+                new float[][] {{1, 0}, {0, 1}},
+                List.of(large, large));
+        shard.promote(2);
+        SearchRequest first = withoutFields(search(2, 1, 0));
+        SearchRequest last = withoutFields(search(2, 0, 1));
+
+        List<NumberedSearchResult> results =
+                multiplex(
+                        List.of(first, search(1, 1, 0), search(2, 1, 0, 0), search(2, 1, 0), last));
+
+        assertThat(results.get(0).getReply()).isEqualTo(shard.stub().search(first));
+        assertThat(ErrorWire.error(results.get(1).getError()))
+                .isEqualTo(new LynseError.StaleEpoch(new Epoch(1), new Epoch(2)));
+        assertThat(ErrorWire.error(results.get(2).getError()))
+                .isInstanceOf(LynseError.InvalidArgument.class);
+        assertThat(results.get(3).getTooLarge()).isTrue();
+        assertThat(results.get(4).getReply()).isEqualTo(shard.stub().search(last));
+        assertThat(shard.stub().probe(ProbeRequest.getDefaultInstance()).getStaleCalls())
+                .isEqualTo(1);
+        assertThat(shard.budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void limitsTheSearchesOfOneCall() {
+        int limit = MultiplexLimits.SEARCHES_MAX;
+        assertThat(multiplex(List.of())).isEmpty();
+        assertThat(multiplex(Collections.nCopies(limit, search(1, 1, 0)))).hasSize(limit);
+        assertRejectedWith(
+                LynseError.InvalidArgument.class,
+                () -> multiplex(Collections.nCopies(limit + 1, search(1, 1, 0))));
+    }
+
+    private static SearchRequest withoutFields(SearchRequest request) {
+        return request.toBuilder()
+                .setOptions(request.getOptions().toBuilder().setWithFields(false))
+                .build();
+    }
+
+    /** Returns the results in the order of the requests. */
+    private List<NumberedSearchResult> multiplex(List<SearchRequest> requests) {
+        var results = new RunningShard.Collector<NumberedSearchResult>();
+        StreamObserver<NumberedSearch> call = shard.async().multiplexSearch(results);
+        for (int i = 0; i < requests.size(); i++) {
+            call.onNext(
+                    NumberedSearch.newBuilder().setNumber(i).setRequest(requests.get(i)).build());
+        }
+        call.onCompleted();
+        return results.all().stream()
+                .sorted(Comparator.comparingInt(NumberedSearchResult::getNumber))
+                .toList();
+    }
+}
