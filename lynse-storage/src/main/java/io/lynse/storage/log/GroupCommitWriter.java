@@ -32,6 +32,9 @@ final class GroupCommitWriter {
     private final ReentrantLock lock;
     private final Condition work;
     private final Set<Segment> dirty = new LinkedHashSet<>();
+    // Both count from the creation of the newest segment file.
+    private long writtenBytes;
+    private long syncs;
     private volatile boolean stalled;
     private boolean retryOnDiskFull = true; // Guarded by the lock.
 
@@ -50,14 +53,25 @@ final class GroupCommitWriter {
             Segment segment = run.segment;
             retryWhileDiskFull(
                     () -> {
-                        if (segment.file == null) files.create(segment);
+                        if (segment.file == null) create(segment);
                         Objects.requireNonNull(segment.file).write(run.content(), run.offset);
                     });
             dirty.add(segment);
-            if (run.end() > segment.header.capacity() / 2) {
+            writtenBytes += run.end() - run.offset;
+            if (run.end() > segment.header.capacity() / 2 && !isBulkLoad()) {
                 files.prepareNext(segment.header.capacity());
             }
         }
+    }
+
+    private void create(Segment segment) throws IOException {
+        files.create(segment, isBulkLoad());
+        writtenBytes = 0;
+        syncs = 0;
+    }
+
+    private boolean isBulkLoad() {
+        return files.isBulkLoad(writtenBytes / (syncs + 1));
     }
 
     /**
@@ -69,6 +83,7 @@ final class GroupCommitWriter {
             // The file is null if the segment was truncated or trimmed in the meantime.
             if (segment.file != null) segment.file.sync();
         }
+        if (!dirty.isEmpty()) syncs++;
         dirty.clear();
     }
 

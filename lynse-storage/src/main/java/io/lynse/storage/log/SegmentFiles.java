@@ -1,5 +1,7 @@
 package io.lynse.storage.log;
 
+import io.lynse.storage.disk.DiskFull;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -13,6 +15,9 @@ import java.util.concurrent.Executor;
  * The next file is preallocated in the background. A trimmed segment is recycled without zeroing,
  * because its old frames carry a different segment id.
  *
+ * <p>A bulk load uses sparse files instead. Large fsyncs gain little from zero-filling, which would
+ * double the bytes that the log writes. A hole reads as zeros, so recovery treats both kinds alike.
+ *
  * <p>A segment is named like {@code 0000000001.wal}, and the preallocated file is {@code spare}. A
  * {@code *.tmp} file is being zero-filled or was left by a crash.
  */
@@ -23,6 +28,8 @@ final class SegmentFiles {
     private static final String FRESH = "fresh.tmp";
     private static final String FILLING = "spare.tmp";
     private static final int FIRST_CAPACITY = 4 << 20;
+    private static final int BULK_SYNC_BYTES = 64 << 10;
+    private static final int SECTOR_BYTES = 512;
 
     private final LogDisk disk;
     private final int capacityMax;
@@ -83,15 +90,30 @@ final class SegmentFiles {
         return (int) Math.min(capacityMax, previous == 0 ? FIRST_CAPACITY : 4L * previous);
     }
 
+    /** Returns whether fsyncs of this average size are too large to gain from zero-filling. */
+    boolean isBulkLoad(long bytesPerSync) {
+        return bytesPerSync >= Math.min(BULK_SYNC_BYTES, capacityMax / 4);
+    }
+
     /** Creates the file of a segment and leaves it open. */
     void create(Segment segment) throws IOException {
+        create(segment, false);
+    }
+
+    /**
+     * Creates the file of a segment and leaves it open.
+     *
+     * @param sparse whether to skip zero-filling if there is no spare file
+     */
+    void create(Segment segment, boolean sparse) throws IOException {
         SegmentHeader header = segment.header;
         boolean reuse;
         synchronized (this) {
             reuse = spare == Spare.READY && header.capacity() == capacityMax;
             if (reuse) spare = Spare.NONE;
         }
-        LogDisk.File file = reuse ? disk.open(SPARE) : createZeroFilled(FRESH, header.capacity());
+        LogDisk.File file =
+                reuse ? disk.open(SPARE) : createBlank(FRESH, header.capacity(), sparse);
         file.write(header.encode(), 0);
         file.sync();
         disk.rename(reuse ? SPARE : FRESH, header.fileName());
@@ -136,7 +158,7 @@ final class SegmentFiles {
             filling = true;
         }
         try {
-            createZeroFilled(FILLING, capacityMax).close();
+            createBlank(FILLING, capacityMax, false).close();
             disk.rename(FILLING, SPARE);
             result = Spare.READY;
         } catch (IOException ignored) {
@@ -174,11 +196,17 @@ final class SegmentFiles {
         if (interrupted) Thread.currentThread().interrupt();
     }
 
-    private LogDisk.File createZeroFilled(String name, int capacity) throws IOException {
+    /** Creates a file that reads as zeros. The length of a sparse file is not durable yet. */
+    private LogDisk.File createBlank(String name, int capacity, boolean sparse) throws IOException {
         LogDisk.@Nullable File file = disk.create(name);
         try {
-            zero(file, 0, capacity);
-            file.sync();
+            if (sparse) {
+                file.write(ByteBuffer.allocate(SegmentHeader.BYTES), 0); // Reserves its disk space.
+                file.write(ByteBuffer.allocate(1), capacity - 1L);
+            } else {
+                fill(file, 0, capacity);
+                file.sync();
+            }
             LogDisk.File complete = file;
             file = null;
             return complete;
@@ -198,8 +226,28 @@ final class SegmentFiles {
         }
     }
 
-    /** Overwrites a range with zeros. */
+    /** Makes a range read as zeros. On a full disk, the holes of a sparse file stay unallocated. */
     static void zero(LogDisk.File file, int from, int to) throws IOException {
+        try {
+            fill(file, from, to);
+        } catch (IOException failed) {
+            if (!DiskFull.isCauseOf(failed) || file.size() < to) throw failed;
+            zeroUsedSectors(file, from, to);
+        }
+    }
+
+    private static void zeroUsedSectors(LogDisk.File file, int from, int to) throws IOException {
+        ByteBuffer zeros = ByteBuffer.allocate(SECTOR_BYTES);
+        ByteBuffer stored = ByteBuffer.allocate(SECTOR_BYTES);
+        for (int position = from; position < to; ) {
+            int length = Math.min(SECTOR_BYTES - position % SECTOR_BYTES, to - position);
+            file.read(stored.clear().limit(length), position);
+            if (!stored.flip().equals(zeros.clear().limit(length))) file.write(zeros, position);
+            position += length;
+        }
+    }
+
+    private static void fill(LogDisk.File file, int from, int to) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(1 << 20, Math.max(1, to - from)));
         for (int position = from; position < to; position += zeros.capacity()) {
             file.write(zeros.clear().limit(Math.min(zeros.capacity(), to - position)), position);
