@@ -82,7 +82,7 @@ final class CollectionFiles implements AutoCloseable {
             throws IOException {
         // Lucene syncs the directory's contents, but not its entry in the parent.
         AtomicFile.makeDirectory(path);
-        var mapped = new MMapDirectory(path);
+        var mapped = new LargeWriteDirectory(path);
         var directory = new CheckedDirectory(mapped);
         try {
             // Vectors are scanned sequentially, so enable kernel read-ahead.

@@ -1,5 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.StreamingVectorsWriter;
 import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;
@@ -74,7 +75,11 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
     @Override
     public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
-        if (spec == null) return withoutGraph().fieldsWriter(state);
+        if (spec == null) {
+            return elements == ElementType.FLOAT32 && state.context.mergeInfo() == null
+                    ? new StreamingVectorsWriter(state)
+                    : withoutGraph().fieldsWriter(state);
+        }
         if (builds == null) throw new IllegalStateException("this format instance is read-only");
         return new GraphWriter(state, elements, spec, builds, buildCounter);
     }
