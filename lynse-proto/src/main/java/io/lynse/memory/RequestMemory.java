@@ -26,11 +26,17 @@ import java.util.function.Supplier;
  */
 public final class RequestMemory implements AutoCloseable {
 
-    /**
-     * Larger blocks are off-heap. Above this size, copying costs more than allocating and freeing
-     * an off-heap block.
-     */
+    /** Blocks up to this size are always on the heap. */
     public static final int HEAP_BLOCK_BYTES_MAX = 1 << 20;
+
+    /**
+     * Blocks up to this size, such as a typical batch of rows, are on the heap while its budget is
+     * mostly free. Freeing an off-heap block waits for a handshake with every thread of the JVM.
+     */
+    private static final int MEDIUM_BLOCK_BYTES_MAX = 4 << 20;
+
+    /** Medium blocks leave three quarters of the heap budget to data that must be on the heap. */
+    private static final int MEDIUM_BUDGET_DIVISOR = 4;
 
     /** A block must fit into one buffer. */
     public static final long BLOCK_BYTES_MAX = Integer.MAX_VALUE - 64L;
@@ -82,11 +88,18 @@ public final class RequestMemory implements AutoCloseable {
             throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
         }
         MemoryBudget.Share share = offHeap;
-        if (bytes <= HEAP_BLOCK_BYTES_MAX || share == null) {
+        if (share == null || belongsOnHeap(bytes)) {
             countHeap(bytes);
             return ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
         }
         return whileRetained(() -> allocateOffHeap(bytes, share));
+    }
+
+    private boolean belongsOnHeap(long bytes) {
+        if (bytes <= HEAP_BLOCK_BYTES_MAX || heap == null) return true;
+        MemoryBudget budget = heap.budget();
+        return bytes <= MEDIUM_BLOCK_BYTES_MAX
+                && budget.usedBytes() + bytes <= budget.bytesMax() / MEDIUM_BUDGET_DIVISOR;
     }
 
     private ByteBuffer allocateOffHeap(long bytes, MemoryBudget.Share share) {

@@ -82,6 +82,15 @@ public final class ByteRuns {
     }
 
     public void writeTo(OutputStream out) throws IOException {
+        if (source.hasArray()) {
+            for (int i = 0; i < bounds.length; i += 2) {
+                out.write(
+                        source.array(),
+                        source.arrayOffset() + bounds[i],
+                        bounds[i + 1] - bounds[i]);
+            }
+            return;
+        }
         byte[] copied = new byte[Math.min(COPY_BYTES, size)];
         for (int i = 0; i < bounds.length; i += 2) {
             int count;

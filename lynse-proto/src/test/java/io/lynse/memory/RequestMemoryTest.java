@@ -88,4 +88,17 @@ class RequestMemoryTest {
         assertThatThrownBy(() -> memory.countHeap(5 << 20)).isInstanceOf(LynseException.class);
         assertThat(heap.usedBytes() + offHeap.usedBytes()).isZero();
     }
+
+    @Test
+    void mediumBlocksUseAtMostAQuarterOfTheHeapBudget() {
+        var ampleHeap = new MemoryBudget("on the heap", 32 << 20);
+        try (var request = new RequestMemory(ampleHeap, offHeap)) {
+            assertThat(request.allocate((4 << 20) + 1).isDirect()).isTrue();
+            assertThat(request.allocate(4 << 20).isDirect()).isFalse();
+            assertThat(request.allocate(3 << 20).isDirect()).isFalse();
+            assertThat(request.allocate(2 << 20).isDirect()).isTrue();
+            assertThat(ampleHeap.usedBytes()).isEqualTo(7 << 20);
+        }
+        assertThat(ampleHeap.usedBytes() + offHeap.usedBytes()).isZero();
+    }
 }
