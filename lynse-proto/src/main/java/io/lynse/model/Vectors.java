@@ -2,6 +2,7 @@ package io.lynse.model;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.LongBuffer;
 
 /**
  * A matrix of {@code count} vectors with {@code dimension} elements each, row-major and
@@ -9,6 +10,8 @@ import java.nio.ByteOrder;
  * position and limit enclose exactly the elements.
  */
 public record Vectors(int count, int dimension, ElementType encoding, ByteBuffer data) {
+
+    private static final int BLOCK_WORDS = 512;
 
     public Vectors {
         if (count < 0 || dimension < 0) {
@@ -82,21 +85,42 @@ public record Vectors(int count, int dimension, ElementType encoding, ByteBuffer
      * Returns the first row that has a NaN or infinite element, or -1 if all elements are finite.
      */
     public int firstNonFiniteRow() {
-        for (int row = 0; row < count; row++) {
-            int from = row * rowBytes();
-            for (int i = 0; i < dimension; i++) {
-                // All exponent bits set: NaN or infinite.
-                boolean finite =
-                        switch (encoding) {
-                            case FLOAT32 ->
-                                    (data.getInt(from + i * Float.BYTES) & 0x7F80_0000)
-                                            != 0x7F80_0000;
-                            case FLOAT16 ->
-                                    (data.getShort(from + i * Short.BYTES) & 0x7C00) != 0x7C00;
-                        };
-                if (!finite) return row;
-            }
+        if (!hasNonFinite(data)) return -1;
+        int row = 0;
+        while (!hasNonFinite(rowData(row))) row++;
+        return row;
+    }
+
+    /**
+     * Tests eight bytes at a time, without branches. An element is not finite if all its exponent
+     * bits are set, and only then does adding one to the exponent carry into the sign bit.
+     */
+    private boolean hasNonFinite(ByteBuffer elements) {
+        long exponents =
+                switch (encoding) {
+                    case FLOAT32 -> 0x7F80_0000_7F80_0000L;
+                    case FLOAT16 -> 0x7C00_7C00_7C00_7C00L;
+                };
+        long ones = exponents & ~(exponents << 1);
+        long signs = exponents + ones;
+        LongBuffer words = elements.asLongBuffer();
+        long[] block = new long[Math.min(words.remaining(), BLOCK_WORDS)];
+        long sums = 0;
+        while (words.hasRemaining()) {
+            int length = Math.min(block.length, words.remaining());
+            words.get(block, 0, length);
+            sums |= orOfSums(block, length, exponents, ones);
         }
-        return -1;
+        long tail = 0;
+        for (int at = elements.limit() & -Long.BYTES; at < elements.limit(); at++) {
+            tail |= Byte.toUnsignedLong(elements.get(at)) << (at % Long.BYTES * Byte.SIZE);
+        }
+        return ((sums | ((tail & exponents) + ones)) & signs) != 0;
+    }
+
+    private static long orOfSums(long[] words, int length, long mask, long addend) {
+        long sums = 0;
+        for (int i = 0; i < length; i++) sums |= (words[i] & mask) + addend;
+        return sums;
     }
 }

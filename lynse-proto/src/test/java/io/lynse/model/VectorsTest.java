@@ -96,4 +96,24 @@ class VectorsTest {
                         .putShort(2, bits);
         return new Vectors(1, 2, ElementType.FLOAT16, data);
     }
+
+    @Test
+    void findsNonFiniteElementAtAnyPosition() {
+        int count = 5;
+        int dimension = 411; // Rows are unaligned, and the matrix spans several blocks.
+        for (ElementType type : ElementType.values()) {
+            var data =
+                    ByteBuffer.allocate(count * dimension * type.bytes())
+                            .order(ByteOrder.LITTLE_ENDIAN);
+            var vectors = new Vectors(count, dimension, type, data);
+            short infinite = (short) (type == ElementType.FLOAT32 ? 0x7F80 : 0x7C00);
+            for (int element = 0; element < count * dimension; element++) {
+                int highBytes = (element + 1) * type.bytes() - Short.BYTES;
+                data.putShort(highBytes, infinite);
+                assertThat(vectors.firstNonFiniteRow()).isEqualTo(element / dimension);
+                data.putShort(highBytes, (short) (0x8000 | (infinite - 1)));
+            }
+            assertThat(vectors.firstNonFiniteRow()).isEqualTo(-1);
+        }
+    }
 }

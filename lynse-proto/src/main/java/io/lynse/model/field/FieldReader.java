@@ -171,16 +171,26 @@ final class FieldReader {
     }
 
     private static void skipString(ByteBuffer in) {
-        ByteBuffer bytes = stringBytes(in);
-        for (int i = bytes.position(); i < bytes.limit(); i++) {
-            if (bytes.get(i) < 0) { // only non-ASCII text needs the decoder
-                string(
-                        in.duplicate()
-                                .order(in.order())
-                                .position(in.position() - bytes.remaining() - 4));
-                return;
-            }
+        int start = in.position();
+        int length = count(in, 1);
+        int from = start + Integer.BYTES;
+        if (isAscii(in, from, from + length)) {
+            in.position(from + length);
+        } else {
+            string(in.position(start)); // only non-ASCII text needs the decoder
         }
+    }
+
+    private static boolean isAscii(ByteBuffer in, int from, int to) {
+        long bits = 0;
+        if (to - from < Long.BYTES) {
+            for (int at = from; at < to; at++) bits |= in.get(at);
+        } else {
+            int last = to - Long.BYTES; // The last word may overlap the previous one.
+            for (int at = from; at < last; at += Long.BYTES) bits |= in.getLong(at);
+            bits |= in.getLong(last);
+        }
+        return (bits & 0x8080_8080_8080_8080L) == 0;
     }
 
     private static ByteBuffer stringBytes(ByteBuffer in) {

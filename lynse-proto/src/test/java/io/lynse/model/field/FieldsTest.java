@@ -224,4 +224,17 @@ class FieldsTest {
         }
         return bytes.toByteArray();
     }
+
+    @Test
+    void rejectsInvalidUtf8AtAnyPositionOfAString() {
+        for (int length = 1; length <= 25; length++) {
+            byte[] valid = Fields.of(Map.of("a", "x".repeat(length))).encoded();
+            for (int fromEnd = 1; fromEnd <= length; fromEnd++) {
+                byte[] invalid = valid.clone();
+                invalid[invalid.length - fromEnd] = (byte) 0x80;
+                assertThatThrownBy(() -> Fields.checked(invalid))
+                        .isInstanceOf(FieldFormatException.class);
+            }
+        }
+    }
 }
