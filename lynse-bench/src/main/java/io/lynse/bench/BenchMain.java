@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
             ClusterBenchCommand.class,
             EngineBench.class,
             FiltersBenchCommand.class,
+            IndexesBenchCommand.class,
             LogsBenchCommand.class,
             TextBench.class,
             HelpCommand.class

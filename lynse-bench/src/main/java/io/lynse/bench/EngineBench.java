@@ -169,7 +169,7 @@ final class EngineBench implements Callable<Integer> {
         BenchNode.delete(crashed);
     }
 
-    private static Path sample() {
+    static Path sample() {
         String home = System.getProperty("lynse.home");
         if (home == null) {
             throw new BenchFailedException(

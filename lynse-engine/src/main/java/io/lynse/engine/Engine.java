@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.lynse.engine.apply.EntryDecoder;
 import io.lynse.engine.catalog.Catalog;
+import io.lynse.engine.codeindex.CodeIndexer;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.index.hnsw.GraphBuildCounter;
@@ -504,7 +505,9 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public IndexState indexState(CollectionId id) {
-        return dataset().collections.get(id).indexState();
+        VectorDataset dataset = dataset();
+        return CodeIndexer.combine(
+                dataset.collections.get(id).indexState(), dataset.codeIndexer.state(id));
     }
 
     /**
@@ -515,7 +518,11 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public CompletableFuture<IndexState> indexBuilt(CollectionId id) {
-        return dataset().collections.get(id).indexBuilt();
+        VectorDataset dataset = dataset();
+        return dataset.collections
+                .get(id)
+                .indexBuilt()
+                .thenCombine(dataset.codeIndexer.built(id), CodeIndexer::combine);
     }
 
     /**
@@ -524,7 +531,15 @@ public final class Engine implements AutoCloseable {
      * @throws LynseException NotFound or Unavailable
      */
     public IndexStats indexStats(CollectionId id) {
-        return dataset().reads.indexStats(id);
+        VectorDataset dataset = dataset();
+        return dataset.codeIndexer.addTo(dataset.reads.indexStats(id), id);
+    }
+
+    /**
+     * Returns the memory of the quantized vectors and code indexes of all engines of the process.
+     */
+    public long indexBytes() {
+        return resources.quantizedVectors.bytes() + resources.codeIndexes.bytes();
     }
 
     /**

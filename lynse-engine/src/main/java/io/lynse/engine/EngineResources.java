@@ -1,6 +1,7 @@
 package io.lynse.engine;
 
 import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.codeindex.CodeIndexer;
 import io.lynse.engine.flush.FlushObserver;
 import io.lynse.engine.flush.FlushResources;
 import io.lynse.engine.index.hnsw.GraphBuilds;
@@ -35,6 +36,8 @@ public final class EngineResources implements AutoCloseable {
     final NamedVectorSearcher namedVectors;
     final SegmentIndexCache segmentIndexes =
             new SegmentIndexCache(SegmentIndexCache.defaultBytesMax());
+    final SegmentIndexCache codeIndexes;
+    final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
     final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
@@ -54,6 +57,11 @@ public final class EngineResources implements AutoCloseable {
     }
 
     EngineResources(EngineSettings settings, FlushObserver observer) {
+        this(settings, observer, CodeIndexer.defaultBytesMax());
+    }
+
+    EngineResources(EngineSettings settings, FlushObserver observer, long codeIndexBytesMax) {
+        codeIndexes = new SegmentIndexCache(codeIndexBytesMax);
         storage = new StorageResources(settings.scrubBytesPerSecond());
         flushes =
                 new FlushResources(
@@ -67,14 +75,17 @@ public final class EngineResources implements AutoCloseable {
                         settings.kernels()
                                 ? settings.quantization()
                                 : settings.quantization().disabled());
-        approximateIndexes = new ApproximateIndexes();
+        approximateIndexes =
+                new ApproximateIndexes(
+                        codeIndexes, settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK);
         searcher =
                 new Searcher(
                         searchPool,
                         settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK,
                         quantizedVectors);
         namedVectors =
-                new NamedVectorSearcher(searchPool, searcher, segmentIndexes, quantizedVectors);
+                new NamedVectorSearcher(
+                        searchPool, searcher, segmentIndexes, quantizedVectors, approximateIndexes);
     }
 
     @Override
@@ -83,6 +94,8 @@ public final class EngineResources implements AutoCloseable {
         quantizedVectors.close();
         fieldIndexChecks.close();
         segmentIndexes.close();
+        codeIndexChecks.close();
+        codeIndexes.close();
         verifications.close();
         mergeFollowUps.close();
         flushes.close();

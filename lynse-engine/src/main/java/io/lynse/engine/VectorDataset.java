@@ -7,6 +7,7 @@ import io.lynse.engine.catalog.CatalogImage;
 import io.lynse.engine.catalog.CollectionRecord;
 import io.lynse.engine.checksum.RetainedViews;
 import io.lynse.engine.checksum.RowChecksums;
+import io.lynse.engine.codeindex.CodeIndexer;
 import io.lynse.engine.collection.Collection;
 import io.lynse.engine.collection.OpenCollections;
 import io.lynse.engine.fieldindex.BackgroundFieldIndexer;
@@ -45,6 +46,7 @@ final class VectorDataset implements Dataset {
 
     final OpenCollections collections;
     final CollectionReader reads;
+    final CodeIndexer codeIndexer;
     private final EngineResources resources;
     private final FlushScheduler flushes;
     private final IndexScheduler indexing;
@@ -87,6 +89,11 @@ final class VectorDataset implements Dataset {
                         id -> collections.getForRead(id).view(),
                         resources.segmentIndexes,
                         resources.fieldIndexChecks.newGroup());
+        codeIndexer =
+                new CodeIndexer(
+                        new CodeIndexedCollections(updates::catalog, collections),
+                        resources.codeIndexes,
+                        resources.codeIndexChecks.newGroup());
         warmUpDirectory = settings.warmUp() ? directory.resolve(WARM_UP_DIRECTORY) : null;
     }
 
@@ -109,6 +116,7 @@ final class VectorDataset implements Dataset {
         collections.all().forEach(Collection::resumeIndex);
         collections.verify(verifications);
         fieldIndexer.start();
+        codeIndexer.start();
         if (warmUpDirectory != null && resources.warmUpPermit.tryAcquire()) {
             var started =
                     new StartupWarmUp(
@@ -211,6 +219,7 @@ final class VectorDataset implements Dataset {
             resources.warmUpPermit.release();
         }
         fieldIndexer.close();
+        codeIndexer.close();
         verifications.close();
         collections.close();
         flushes.close();

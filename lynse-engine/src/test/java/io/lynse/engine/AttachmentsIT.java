@@ -20,6 +20,7 @@ import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.ViewPart;
 import io.lynse.engine.named.NamedVectorSearcher;
+import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
@@ -130,7 +131,13 @@ class AttachmentsIT {
             addWithEqualNamedVectors(collection, 100, elements);
             collection.setTombstones(next(), Ids.range(950, 100), true);
             var main = new Searcher(pool, ScanKernels.best(), disabled);
-            var named = new NamedVectorSearcher(pool, main, cache, quantization);
+            var named =
+                    new NamedVectorSearcher(
+                            pool,
+                            main,
+                            cache,
+                            quantization,
+                            new ApproximateIndexes(cache, ScanKernels.best()));
             try (ReadView view = collection.view()) {
                 var first =
                         new Query(

@@ -16,6 +16,7 @@ import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.named.NamedVectorSearcher;
 import io.lynse.engine.read.RowReader;
+import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizationSettings;
 import io.lynse.engine.search.QuantizedVectorCache;
@@ -103,7 +104,12 @@ class OldViewsPropertyTest {
     private final Searcher searcher = new Searcher(pool, ScanKernels.best(), quantized);
     private final SegmentIndexCache segmentIndexes = new SegmentIndexCache(1 << 20);
     private final NamedVectorSearcher namedSearcher =
-            new NamedVectorSearcher(pool, searcher, segmentIndexes, quantized);
+            new NamedVectorSearcher(
+                    pool,
+                    searcher,
+                    segmentIndexes,
+                    quantized,
+                    new ApproximateIndexes(segmentIndexes, ScanKernels.best()));
     private Random random = new Random(0);
     private int dimension;
     private ElementType elements = ElementType.FLOAT32;

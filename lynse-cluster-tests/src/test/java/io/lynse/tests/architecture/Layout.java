@@ -25,7 +25,12 @@ record Layout(String root) {
      * Internal packages that other features may use. Search uses the scan kernels. HNSW graphs are
      * built by a collection's merges, traversed by searches, and reported in the index status.
      */
-    private static final Set<String> SHARED = Set.of("engine.index.kernels", "engine.index.hnsw");
+    private static final Set<String> SHARED =
+            Set.of(
+                    "engine.index.kernels",
+                    "engine.index.codes",
+                    "engine.index.ivf",
+                    "engine.index.hnsw");
 
     /**
      * The modules that each module may depend on, in addition to itself and the {@link #PROTO}

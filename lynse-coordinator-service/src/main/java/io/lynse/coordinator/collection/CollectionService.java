@@ -274,7 +274,7 @@ public final class CollectionService {
                                 OutgoingEntry.setIndex(changed),
                                 lease,
                                 deadline));
-        if (mode != null && mode.approximate()) {
+        if (mode != null && (mode.approximate() || mode.usesCodes())) {
             groups.allOrThrow(
                     changed.table().groups(), group -> awaitIndex(group, changed, deadline));
         }
@@ -303,6 +303,10 @@ public final class CollectionService {
                 field,
                 new Command.SetVectorFieldIndex(collection.id(), field, mode, parameters),
                 deadline);
+        if (mode.usesCodes()) {
+            groups.allOrThrow(
+                    collection.table().groups(), group -> awaitIndex(group, collection, deadline));
+        }
     }
 
     private void defineVectorField(

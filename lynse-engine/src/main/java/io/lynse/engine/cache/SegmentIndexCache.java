@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -54,6 +55,17 @@ public final class SegmentIndexCache implements AutoCloseable {
     private static final int HEAP_DIVISOR = 8;
     private static final int QUEUE_MAX = 1_024;
     private static final long DEADLINE_CHECK_MILLIS = 20;
+
+    /** The state of one index of a segment. */
+    public enum BuildStatus {
+        /** No build has finished. */
+        PENDING,
+        READY,
+        /** The index did not fit, or its build failed. A later build may succeed. */
+        REFUSED,
+        /** The segment cannot have this index. */
+        IMPOSSIBLE
+    }
 
     private record EntryId(Object core, SegmentIndexKey<?> key) {}
 
@@ -162,12 +174,54 @@ public final class SegmentIndexCache implements AutoCloseable {
      * if the queue is full or the segment's reader closes first.
      */
     public void buildInBackground(SegmentView segment, SegmentIndexKey<?> key) {
+        enqueue(segment, key, true);
+    }
+
+    /**
+     * Like {@link #buildInBackground}, but the build is not speculative and has the full budget.
+     */
+    public void buildRequired(SegmentView segment, SegmentIndexKey<?> key) {
+        enqueue(segment, key, false);
+    }
+
+    public BuildStatus status(SegmentView segment, SegmentIndexKey<?> key) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        if (core == null) return BuildStatus.IMPOSSIBLE;
+        synchronized (this) {
+            IndexEntry entry = lookUp(new EntryId(core.getKey(), key));
+            if (entry == null) {
+                boolean fits = bytes + ENTRY_BYTES + key.parameterBytes() <= bytesMax;
+                return fits || pending() > 0 ? BuildStatus.PENDING : BuildStatus.REFUSED;
+            }
+            if (entry.isBuilding()) return BuildStatus.PENDING;
+            if (entry.index != null) return BuildStatus.READY;
+            return entry.retryable ? BuildStatus.REFUSED : BuildStatus.IMPOSSIBLE;
+        }
+    }
+
+    /** Removes the other indexes of a segment, except those that are being built. */
+    public void retainOnly(SegmentView segment, List<? extends SegmentIndexKey<?>> keys) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        if (core == null) return;
+        synchronized (this) {
+            var entries = byCore.getOrDefault(core.getKey(), Map.of());
+            for (IndexEntry entry : List.copyOf(entries.values())) {
+                if (!entry.isBuilding() && !keys.contains(entry.id.key)) remove(entry);
+            }
+        }
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    private void enqueue(SegmentView segment, SegmentIndexKey<?> key, boolean background) {
         CacheHelper core = segment.reader().getCoreCacheHelper();
         if (core == null) return;
         var id = new EntryId(core.getKey(), key);
-        if (!needsBuild(lookUp(id), true) || !queued.add(id)) return;
+        if (!needsBuild(lookUp(id), background) || !queued.add(id)) return;
         try {
-            executor.execute(() -> runQueued(segment, core, id));
+            executor.execute(() -> runQueued(segment, core, id, background));
         } catch (RejectedExecutionException rejected) {
             queued.remove(id);
         }
@@ -190,12 +244,12 @@ public final class SegmentIndexCache implements AutoCloseable {
         executor.close(); // An interrupt could close a file channel that Lucene shares.
     }
 
-    private void runQueued(SegmentView segment, CacheHelper core, EntryId id) {
+    private void runQueued(SegmentView segment, CacheHelper core, EntryId id, boolean background) {
         LeafReader reader = segment.reader();
         try {
             if (closed || !reader.tryIncRef()) return;
             try {
-                IndexEntry claimed = claim(core, id, true);
+                IndexEntry claimed = claim(core, id, background);
                 if (claimed != null) build(claimed, segment);
             } finally {
                 reader.decRef();

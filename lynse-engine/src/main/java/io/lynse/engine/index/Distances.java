@@ -12,7 +12,7 @@ public final class Distances {
     /** The mean radius of the Earth in metres (IUGG). */
     private static final double EARTH_RADIUS_METRES = 6_371_008.8;
 
-    private static final float BIT_THRESHOLD = 0.5f;
+    public static final float BIT_THRESHOLD = 0.5f;
 
     private Distances() {}
 

@@ -1,6 +1,7 @@
 package io.lynse.engine.named;
 
 import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.filter.FilteredRows;
 import io.lynse.engine.index.Distances;
 import io.lynse.engine.index.kernels.ScanOptions;
@@ -8,6 +9,8 @@ import io.lynse.engine.memtable.PartRows;
 import io.lynse.engine.memtable.ReadView;
 import io.lynse.engine.memtable.SegmentView;
 import io.lynse.engine.memtable.ViewPart;
+import io.lynse.engine.search.ApproximateIndex;
+import io.lynse.engine.search.ApproximateIndexes;
 import io.lynse.engine.search.ComputePool;
 import io.lynse.engine.search.QuantizedVectorCache;
 import io.lynse.engine.search.RankedRows;
@@ -33,8 +36,11 @@ import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 
 /**
- * Runs exact searches of named vector fields. A segment is presented as a {@link FieldPart} to the
- * scan that searches the main vector, so both return the same scores. Thread-safe.
+ * Runs searches of named vector fields. A segment is presented as a {@link FieldPart} to the scan
+ * that searches the main vector, so both return the same scores. Thread-safe.
+ *
+ * <p>If the mode of the field has a code index, that index selects the candidates. They are
+ * re-ranked from the attachments, so the field needs no other copy in memory.
  *
  * <p>The scan uses what the {@link SegmentIndexCache} can hold, and the results do not depend on
  * it. From fastest to slowest, it reads the {@link QuantizedField}, the {@link PackedVectors}, or
@@ -49,6 +55,7 @@ public final class NamedVectorSearcher {
     private final Searcher searcher;
     private final SegmentIndexCache cache;
     private final QuantizedVectorCache quantization;
+    private final ApproximateIndexes approximateIndexes;
 
     /**
      * @param quantization decides which segments are large enough to be quantized
@@ -57,11 +64,18 @@ public final class NamedVectorSearcher {
             ComputePool pool,
             Searcher searcher,
             SegmentIndexCache cache,
-            QuantizedVectorCache quantization) {
+            QuantizedVectorCache quantization,
+            ApproximateIndexes approximateIndexes) {
         this.pool = pool;
         this.searcher = searcher;
         this.cache = cache;
         this.quantization = quantization;
+        this.approximateIndexes = approximateIndexes;
+    }
+
+    /** Identifies the vectors of a field for its code index. */
+    public static IndexedVectors vectorsOf(VectorField field) {
+        return AttachedVectors.of(field);
     }
 
     /**
@@ -92,6 +106,7 @@ public final class NamedVectorSearcher {
     private final class FieldSearch {
 
         private final FilteredRows filteredRows;
+        private final VectorField definition;
         private final AttachedVectors field;
         private final Query query;
         private final Metric metric;
@@ -101,6 +116,7 @@ public final class NamedVectorSearcher {
         FieldSearch(
                 FilteredRows filteredRows, VectorField definition, Query query, Deadline deadline) {
             this.filteredRows = filteredRows;
+            this.definition = definition;
             this.field = AttachedVectors.of(definition);
             this.query = query;
             this.metric = Objects.requireNonNullElse(query.options().metric(), definition.metric());
@@ -135,6 +151,19 @@ public final class NamedVectorSearcher {
                     cache.getOrBuild(segment, new FieldDirectory.DirectoryKey(field), deadline);
             if (directory == null) return false;
             if (directory.size() == 0) return true;
+            ApproximateIndex index =
+                    metric == definition.metric() && query.options().threshold().isEmpty()
+                            ? approximateIndexes.findForField(segment, definition, field)
+                            : null;
+            if (index != null) {
+                scan(
+                        new FieldPart(segment, field, directory, null),
+                        null,
+                        index,
+                        partIndex,
+                        selected);
+                return true;
+            }
             var packedKey = new PackedVectors.PackedKey(field, directory.size());
             var quantizedKey = new QuantizedField.QuantizedKey(packedKey, cache, quantization);
             // The quantized vectors refer to the packed ones. Using them first makes the cache
@@ -143,16 +172,33 @@ public final class NamedVectorSearcher {
             PackedVectors packed = cache.getOrBuild(segment, packedKey, deadline);
             if (quantized == null
                     && packed != null
+                    && !definition.indexMode().usesCodes()
                     && ScanOptions.supports(metric)
                     && quantization.isWorthQuantizing(directory.size())) {
                 cache.buildInBackground(segment, quantizedKey);
             }
-            var part = new FieldPart(segment, field, directory, packed);
+            scan(
+                    new FieldPart(segment, field, directory, packed),
+                    quantized,
+                    null,
+                    partIndex,
+                    selected);
+            return true;
+        }
+
+        private void scan(
+                FieldPart part,
+                @Nullable QuantizedField quantized,
+                @Nullable ApproximateIndex index,
+                int partIndex,
+                @Nullable FixedBitSet selected)
+                throws IOException {
+            FieldDirectory directory = part.directory();
             try {
                 searcher.scan(
                         part,
                         quantized == null ? null : quantized.vectors(),
-                        null,
+                        index,
                         selected == null ? null : part.ordinalsOf(selected),
                         metric,
                         new Query(
@@ -162,7 +208,6 @@ public final class NamedVectorSearcher {
             } finally {
                 Reference.reachabilityFence(quantized);
             }
-            return true;
         }
 
         /** Returns the worst score that can still enter the result, given the parts seen so far. */

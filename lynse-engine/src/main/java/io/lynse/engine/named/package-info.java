@@ -1,4 +1,4 @@
-/** Exact search of named vector fields, over per-segment copies of the rows' attachments. */
+/** Search of named vector fields, over per-segment copies of the rows' attachments. */
 @NullMarked
 package io.lynse.engine.named;
 

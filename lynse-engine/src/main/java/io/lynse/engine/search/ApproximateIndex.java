@@ -35,6 +35,14 @@ public interface ApproximateIndex {
     }
 
     /**
+     * Returns whether the part has, or will soon have, codes that replace its quantized vectors. A
+     * scan of such a part does not request them.
+     */
+    default boolean hasOwnCodes(VectorPart part) {
+        return false;
+    }
+
+    /**
      * Returns the other rows that a candidate represents, in ascending order, or null if there are
      * none.
      */

@@ -1,7 +1,15 @@
 package io.lynse.engine.search;
 
+import io.lynse.engine.cache.SegmentIndexCache;
+import io.lynse.engine.codeindex.CodeIndex;
+import io.lynse.engine.codeindex.CodeIndexKey;
+import io.lynse.engine.codeindex.CodeIndexSpec;
+import io.lynse.engine.codeindex.IndexedVectors;
 import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.engine.index.kernels.ScanKernels;
+import io.lynse.engine.memtable.SegmentView;
 import io.lynse.model.Query;
+import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
 import io.lynse.model.index.Metric;
@@ -10,6 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the {@link ApproximateIndex} that serves an index mode. Thread-safe. */
 public final class ApproximateIndexes {
+
+    private final SegmentIndexCache codeIndexes;
+    private final ScanKernels kernels;
+
+    public ApproximateIndexes(SegmentIndexCache codeIndexes, ScanKernels kernels) {
+        this.codeIndexes = codeIndexes;
+        this.kernels = kernels;
+    }
 
     /**
      * Returns the index for one search, or null to scan all rows. A threshold search can have many
@@ -27,6 +43,35 @@ public final class ApproximateIndexes {
         HnswIndex graph = HnswIndex.of(mode, parameters);
         if (graph != null) return new GraphCandidates(graph);
 
-        return null;
+        CodeIndexSpec spec = CodeIndexSpec.of(mode, parameters);
+        if (spec == null) return null;
+        CodeIndexKey key = CodeIndexKey.of(IndexedVectors.MAIN, spec);
+        return new CodeCandidates(
+                part -> part instanceof SegmentView segment ? codeIndexes.find(segment, key) : null,
+                part -> part instanceof SegmentView segment && isIndexable(segment, key),
+                spec.probes(),
+                kernels);
+    }
+
+    /**
+     * Returns the index of a named field in one segment, or null if the field has none or it is not
+     * built yet.
+     */
+    public @Nullable ApproximateIndex findForField(
+            SegmentView segment, VectorField field, IndexedVectors vectors) {
+        CodeIndexSpec spec = CodeIndexSpec.of(field.indexMode(), field.parameters());
+        if (spec == null) return null;
+        CodeIndex index = codeIndexes.find(segment, CodeIndexKey.of(vectors, spec));
+        return index == null
+                ? null
+                : new CodeCandidates(_ -> index, _ -> true, spec.probes(), kernels);
+    }
+
+    private boolean isIndexable(SegmentView segment, CodeIndexKey key) {
+        return segment.size() >= CodeIndex.ROWS_MIN
+                && switch (codeIndexes.status(segment, key)) {
+                    case PENDING, READY -> true;
+                    case REFUSED, IMPOSSIBLE -> false;
+                };
     }
 }

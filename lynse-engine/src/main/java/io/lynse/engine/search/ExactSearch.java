@@ -85,7 +85,10 @@ final class ExactSearch {
             }
         }
         for (List<PartScan> pass : passes) {
-            scan(pass, () -> quantized(pass.getFirst().part()), metric);
+            scan(
+                    pass,
+                    () -> quantized(pass.getFirst().part(), requests.getFirst().index()),
+                    metric);
         }
         var found = new ArrayList<List<List<TopRows.Hit>>>(requests.size());
         for (List<QueryScan> scans : scansByRequest) {
@@ -173,8 +176,12 @@ final class ExactSearch {
         return part.isSparse() || !ScanOptions.supports(metric);
     }
 
-    private @Nullable SegmentVectors quantized(SearchedPart part) {
-        return part.part() instanceof SegmentView segment ? quantizedCache.find(segment) : null;
+    private @Nullable SegmentVectors quantized(
+            SearchedPart part, @Nullable ApproximateIndex index) {
+        if (!(part.part() instanceof SegmentView segment)) return null;
+        return index != null && index.hasOwnCodes(segment)
+                ? quantizedCache.findReady(segment)
+                : quantizedCache.find(segment);
     }
 
     /**

@@ -101,6 +101,13 @@ public final class QuantizedVectorCache implements AutoCloseable {
         return entry == null ? null : entry.ready;
     }
 
+    /** Like {@link #find}, but does not request quantization. */
+    @Nullable SegmentVectors findReady(SegmentView segment) {
+        CacheHelper core = segment.reader().getCoreCacheHelper();
+        CacheEntry entry = core == null ? null : byCore.get(core.getKey());
+        return entry == null ? null : entry.ready;
+    }
+
     /** Returns whether quantization is enabled for a segment with this many vectors. */
     public boolean isWorthQuantizing(int rows) {
         int rowsMin =

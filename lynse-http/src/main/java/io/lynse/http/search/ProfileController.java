@@ -91,15 +91,11 @@ final class ProfileController {
         var profile = new TreeMap<String, @Nullable Object>();
         profile.put("query_kind", "vector");
         profile.put("vector_field", VectorField.DEFAULT_NAME);
-        profile.put(
-                "index_path",
-                mode.usesGraph()
-                        ? "ann_index"
-                        : where != null ? "flat_mmap_filtered" : "flat_mmap");
+        profile.put("index_path", indexPath(mode, where != null));
         profile.put("total_vectors", counts.total());
         profile.put("filter_expression", where == null ? null : where.text());
         profile.put("filter_matches", counts.matches());
-        profile.put("scanned_vectors", mode.usesGraph() ? null : counts.candidates());
+        profile.put("scanned_vectors", usesAnnIndex(mode) ? null : counts.candidates());
         profile.put("result_count", hits.size());
         profile.put("filter_us", counts.filterNanos() / 1000);
         profile.put("search_us", searchNanos / 1000);
@@ -110,6 +106,21 @@ final class ProfileController {
                         "items",
                         SearchJson.items(hits, window, query.options().withFields(), mode.text()))
                 .with("profile", profile);
+    }
+
+    /** Returns LynseDB's name for the way in which a mode is searched. */
+    private static String indexPath(IndexMode mode, boolean filtered) {
+        if (usesAnnIndex(mode)) return "ann_index";
+        return switch (mode.usesCodes() ? mode.quantization() : IndexMode.Quantization.NONE) {
+            case PQ -> "pq_two_pass";
+            case RABITQ -> "rabitq_two_pass";
+            case POLARVEC -> "polarvec_two_pass";
+            case NONE, SQ8, BINARY -> filtered ? "flat_mmap_filtered" : "flat_mmap";
+        };
+    }
+
+    private static boolean usesAnnIndex(IndexMode mode) {
+        return mode.usesGraph() || (mode.approximate() && mode.usesCodes());
     }
 
     private RowCounts count(

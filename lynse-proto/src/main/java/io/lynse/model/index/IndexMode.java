@@ -21,6 +21,16 @@ public record IndexMode(String text, Family family, Metric metric) {
         SPANN
     }
 
+    /** The suffix of a mode, which selects how vectors are compressed. */
+    public enum Quantization {
+        NONE,
+        SQ8,
+        RABITQ,
+        PQ,
+        POLARVEC,
+        BINARY
+    }
+
     /** The mode of a collection without an index. */
     public static final IndexMode DEFAULT = new IndexMode("FLAT-IP", Family.FLAT, Metric.IP);
 
@@ -43,6 +53,13 @@ public record IndexMode(String text, Family family, Metric metric) {
             Pattern.compile("(" + DENSE + ")(-SQ8)?|(JACCARD|HAMMING)(-BINARY)?");
     private static final Pattern SPANN = Pattern.compile("(" + DENSE + ")(-SQ8)?");
     private static final Pattern METRIC = Pattern.compile("JENSEN-SHANNON|BRAY-CURTIS|[A-Z0-9]+");
+
+    private static final Pattern SUFFIX =
+            Pattern.compile(
+                    "-(SQ8|RABITQ|PQ|POLARVEC|BINARY)(\\d{0,3})$", Pattern.CASE_INSENSITIVE);
+
+    /** With more bits per component, POLARVEC uses the 8-bit codes of SQ8. */
+    private static final int POLARVEC_BITS_MAX = 4;
 
     /** Returns the mode of an exact scan with the given metric. */
     public static IndexMode flat(Metric metric) {
@@ -93,7 +110,36 @@ public record IndexMode(String text, Family family, Metric metric) {
                 };
     }
 
-    /** Returns whether searches are approximate once the index is built. */
+    public Quantization quantization() {
+        Matcher suffix = SUFFIX.matcher(text);
+        return suffix.find()
+                ? Quantization.valueOf(suffix.group(1).toUpperCase(Locale.ROOT))
+                : Quantization.NONE;
+    }
+
+    /** Returns the n of {@code PQ<n>} or {@code POLARVEC<n>}, or 0 if the mode has no number. */
+    public int quantizationSize() {
+        Matcher suffix = SUFFIX.matcher(text);
+        return suffix.find() && !suffix.group(2).isEmpty() ? Integer.parseInt(suffix.group(2)) : 0;
+    }
+
+    /**
+     * Returns whether searches scan compact codes that are built for this mode. A flat mode with 8
+     * bits per component does not: every flat search already scans 8-bit codes and re-ranks.
+     */
+    public boolean usesCodes() {
+        if (family != Family.FLAT) return family == Family.IVF || family == Family.SPANN;
+        return switch (quantization()) {
+            case NONE, SQ8 -> false;
+            case RABITQ, PQ, BINARY -> true;
+            case POLARVEC -> quantizationSize() <= POLARVEC_BITS_MAX;
+        };
+    }
+
+    /**
+     * Returns whether the mode is a graph or has inverted lists. LynseDB's API requires rows for
+     * such a mode, and does not round its scores.
+     */
     public boolean approximate() {
         return family != Family.FLAT;
     }

@@ -21,6 +21,7 @@ import io.lynse.model.attachment.SparseVector;
 import io.lynse.model.attachment.VectorField;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.shard.entry.IndexBuildWaiter;
 import io.lynse.shard.membership.NodeMembership;
 import io.lynse.wire.BulkMessage;
 import io.lynse.wire.EntryWire;
@@ -77,6 +78,14 @@ final class EngineVectorFields implements VectorFieldOperations {
                 definition(collection, field).withIndex(mode, parameters),
                 true,
                 deadline);
+        if (mode.usesCodes()
+                && IndexBuildWaiter.await(engine.indexBuilt(collection), deadline).isEmpty()) {
+            throw new LynseException(
+                    new LynseError.OutcomeUnknown(
+                            "the index of vector field '"
+                                    + field
+                                    + "' is not built yet; the build continues in the background"));
+        }
     }
 
     private void define(

@@ -54,8 +54,8 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
                 switch (phase) {
                     case NONE, FAILED -> "exact";
                     case BUILDING ->
-                            "building, scanning " + rows + " rows until the graph is ready";
-                    case READY -> "ready, " + linked + " of " + rows + " rows in the graph";
+                            "building, scanning " + rows + " rows until the index is ready";
+                    case READY -> "ready, " + linked + " of " + rows + " rows in the index";
                 };
         return problem == null ? summary : summary + ": " + problem.text;
     }

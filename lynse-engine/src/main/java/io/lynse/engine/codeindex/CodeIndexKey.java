@@ -1,0 +1,58 @@
+package io.lynse.engine.codeindex;
+
+import io.lynse.engine.cache.BuildMemory;
+import io.lynse.engine.cache.SegmentIndexKey;
+import io.lynse.engine.index.codes.CodeFormat;
+import io.lynse.engine.index.codes.RowCodes;
+import io.lynse.engine.index.codes.SourceVectors;
+import io.lynse.engine.index.codes.VectorMath;
+import io.lynse.engine.index.ivf.InvertedLists;
+import io.lynse.engine.index.ivf.ListSpec;
+import io.lynse.engine.memtable.SegmentView;
+import io.lynse.engine.memtable.VectorPart;
+import io.lynse.model.index.Metric;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+
+/** Identifies a {@link CodeIndex}. The number of probes is not part of it, so it needs no build. */
+public record CodeIndexKey(
+        IndexedVectors vectors, Metric metric, CodeFormat format, @Nullable ListSpec lists)
+        implements SegmentIndexKey<CodeIndex> {
+
+    public static CodeIndexKey of(IndexedVectors vectors, CodeIndexSpec spec) {
+        return new CodeIndexKey(vectors, spec.metric(), spec.format(), spec.lists());
+    }
+
+    /** Returns null if there are too few vectors, or if float32 cannot score one of them. */
+    @Override
+    public @Nullable CodeIndex build(SegmentView segment, BuildMemory memory) throws IOException {
+        VectorPart part = vectors.open(segment, memory);
+        if (part.size() < CodeIndex.ROWS_MIN) return null;
+        int dimension = part.rows().vector(0).length;
+        var source = new SourceVectors(part.size(), dimension, part.rows()::vector);
+        Runnable checkCancelled = () -> memory.reserve(0);
+        // Reserve the minimum first, so that an index that cannot fit costs no training.
+        long unreplicated = RowCodes.buildBytes(format, dimension, source.size());
+        memory.reserve(unreplicated + (long) Float.BYTES * source.size());
+        var norms = new float[source.size()];
+        for (int row = 0; row < norms.length; row++) {
+            double norm = VectorMath.norm(source.vector(row));
+            if (!VectorMath.isSafeNorm(norm)) return null;
+            norms[row] = (float) norm;
+        }
+        InvertedLists inverted = null;
+        var slots = new RowCodes.SlotRows(source.size(), null);
+        if (lists != null) {
+            memory.reserve(InvertedLists.buildBytes(lists, source.size(), dimension));
+            inverted = new InvertedLists(lists, metric, source, norms, checkCancelled);
+            slots = inverted.slots();
+            memory.reserve(RowCodes.buildBytes(format, dimension, slots.size()) - unreplicated);
+        }
+        return new CodeIndex(
+                RowCodes.build(format, metric, source, slots, checkCancelled),
+                inverted,
+                source.size());
+    }
+}
