@@ -188,7 +188,7 @@ public final class FlatScanner {
             QueryCodes[] codes,
             float[][] queries,
             ScanOptions[] options) {
-        short[][] tiles = GroupScan.tiles(codes);
+        List<DotKernels.Tile> tiles = GroupScan.tiles(codes);
         int workers = workers(quantized.memory().byteSize() * codes.length, workersMax);
         var cursor = new RangeCursor(quantized.groups(), workers, contended);
         List<GroupScan> scans = new ArrayList<>();

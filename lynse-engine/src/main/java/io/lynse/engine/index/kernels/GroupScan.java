@@ -1,5 +1,8 @@
 package io.lynse.engine.index.kernels;
 
+import java.util.Arrays;
+import java.util.List;
+
 /**
  * The first pass of one thread. Scans groups of rows against all queries and keeps the surviving
  * rows as {@link Candidates}.
@@ -8,32 +11,28 @@ final class GroupScan {
 
     private final QuantizedVectors quantized;
     private final ScanOptions[] options;
-    private final short[][] codes;
-    private final short[][] tiles;
+    private final List<DotKernels.Tile> tiles;
     private final ScoreBound[] bounds;
     private final Candidates[] candidates;
     private final int[] dots;
 
     /**
      * @param codes the quantized form of each query
-     * @param tiles the queries in tiles of four, from {@link #tiles}. Any remaining queries are
-     *     scanned individually.
+     * @param tiles the same codes, from {@link #tiles}
      */
     GroupScan(
             QuantizedVectors quantized,
             ScanOptions[] options,
             QueryCodes[] codes,
-            short[][] tiles,
+            List<DotKernels.Tile> tiles,
             float[][] queries) {
         this.quantized = quantized;
         this.options = options;
-        this.codes = new short[codes.length][];
         this.tiles = tiles;
         bounds = new ScoreBound[codes.length];
         candidates = new Candidates[codes.length];
         for (int i = 0; i < codes.length; i++) {
             double maxKey = options[i].scoreFloor().maxDistanceKey(options[i].metric());
-            this.codes[i] = codes[i].codes();
             bounds[i] = ScoreBound.of(options[i].metric(), quantized, codes[i], queries[i]);
             bounds[i].setLimit(maxKey);
             candidates[i] = new Candidates(options[i].k(), maxKey);
@@ -41,18 +40,9 @@ final class GroupScan {
         dots = new int[DotKernels.TILE * Lanes.GROUP_ROWS];
     }
 
-    /**
-     * Packs the queries into tiles of four. A remainder of three also gets a tile, but a remainder
-     * of one or two does not.
-     */
-    static short[][] tiles(QueryCodes[] queries) {
-        var codes = new short[queries.length][];
-        for (int i = 0; i < queries.length; i++) codes[i] = queries[i].codes();
-        var tiles = new short[(queries.length + 1) / DotKernels.TILE][];
-        for (int i = 0; i < tiles.length; i++) {
-            tiles[i] = DotKernels.interleave(codes, i * DotKernels.TILE);
-        }
-        return tiles;
+    static List<DotKernels.Tile> tiles(QueryCodes[] queries) {
+        return DotKernels.tiles(
+                Arrays.stream(queries).map(QueryCodes::codes).toArray(short[][]::new));
     }
 
     Candidates candidates(int query) {
@@ -62,17 +52,12 @@ final class GroupScan {
     void scan(int fromGroup, int toGroup) {
         for (int group = fromGroup; group < toGroup; group++) {
             long offset = quantized.groupOffset(group);
-            for (int tile = 0; tile < tiles.length; tile++) {
-                DotKernels.dotFour(quantized.memory(), offset, tiles[tile], dots, 0);
-                int first = tile * DotKernels.TILE;
-                int count = Math.min(DotKernels.TILE, codes.length - first);
-                for (int i = 0; i < count; i++) {
-                    collectGroup(first + i, group, i * Lanes.GROUP_ROWS);
+            int query = 0;
+            for (DotKernels.Tile tile : tiles) {
+                DotKernels.dots(quantized.memory(), offset, tile, dots);
+                for (int i = 0; i < tile.queries(); i++) {
+                    collectGroup(query++, group, i * Lanes.GROUP_ROWS);
                 }
-            }
-            for (int query = tiles.length * DotKernels.TILE; query < codes.length; query++) {
-                DotKernels.dotOne(quantized.memory(), offset, codes[query], dots, 0);
-                collectGroup(query, group, 0);
             }
         }
     }

@@ -101,8 +101,8 @@ public final class KernelWarmUp {
                         (long) i * dimension * Float.BYTES,
                         dimension);
             }
-            // One tile of four queries, and one single query.
-            queries = Stream.generate(() -> vector(random)).limit(DotKernels.TILE + 1).toList();
+            // One tile of each size.
+            queries = Stream.generate(() -> vector(random)).limit(2 * DotKernels.TILE - 1).toList();
         }
 
         void scan() {

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * ({@link Lanes#GROUP_ROWS}). Each group is transposed: it stores one component of all its rows,
  * then the next component. A kernel therefore never adds across lanes, the dimension need not be
  * padded to the vector length, and a group is read sequentially. With the dimension zero-padded to
- * a multiple of 4, a group has this layout:
+ * a multiple of 8, a group has this layout:
  *
  * <pre>
  * 0           codes     dimension x G bytes; row r is in lane 2r if r is below G/2, else 2r-G+1 (see DotKernels)
@@ -89,11 +89,9 @@ final class QuantizedVectors implements AutoCloseable {
         }
     }
 
-    /**
-     * Pads the dimension to a multiple of four, because the kernels read four components at a time.
-     */
+    /** Pads the dimension to whole blocks of the kernels. */
     static int paddedDimension(int dimension) {
-        return (dimension + 3) & ~3;
+        return Math.ceilDiv(dimension, DotKernels.BLOCK) * DotKernels.BLOCK;
     }
 
     /**

@@ -3,9 +3,9 @@ package io.lynse.engine.index.kernels;
 import io.lynse.model.index.Metric;
 
 /**
- * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}, with
- * codes from -63 to 63. For L2, v is the query minus the segment's mean. Otherwise, v is the query
- * itself.
+ * A query quantized for the first pass over one segment: {@code v = scale * codes + loss}. The
+ * codes are as large as {@link DotKernels#BLOCK_SUM_MAX} allows. For L2, v is the query minus the
+ * segment's mean. Otherwise, v is the query itself.
  *
  * @param codes the codes, padded like those of the rows
  * @param scale the value of one code step
@@ -17,17 +17,22 @@ import io.lynse.model.index.Metric;
 record QueryCodes(
         short[] codes, double scale, double squares, double error, double length, double shift) {
 
+    /** Rounding adds at most one half to each code of a block. */
+    private static final int UNROUNDED_SUM_MAX = DotKernels.BLOCK_SUM_MAX - DotKernels.BLOCK / 2;
+
     static QueryCodes of(float[] query, QuantizedVectors quantized, Metric metric) {
         int dimension = query.length;
         float[] mean = quantized.mean();
         var precise = new double[dimension];
-        double maxMagnitude = 0;
+        double blockSum = 0;
+        double largestSum = 0;
         for (int i = 0; i < dimension; i++) {
             precise[i] = metric == Metric.L2 ? (double) query[i] - mean[i] : query[i];
-            maxMagnitude = Math.max(maxMagnitude, Math.abs(precise[i]));
+            blockSum = Math.abs(precise[i]) + (i % DotKernels.BLOCK == 0 ? 0 : blockSum);
+            largestSum = Math.max(largestSum, blockSum);
         }
-        double scale = maxMagnitude / DotKernels.QUERY_MAX;
-        double inverse = maxMagnitude == 0 ? 0 : DotKernels.QUERY_MAX / maxMagnitude;
+        double scale = largestSum / UNROUNDED_SUM_MAX;
+        double inverse = largestSum == 0 ? 0 : UNROUNDED_SUM_MAX / largestSum;
         var codes = new short[QuantizedVectors.paddedDimension(dimension)];
         long codeSquares = 0;
         double lossSquares = 0;

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class SegmentVectors implements AutoCloseable {
 
-    /** Up to this dimension, a dot product of codes fits in an int (2^31 / (127 * 63)). */
+    /** Up to this dimension, a dot product of codes and a sum of squared codes fit in an int. */
     private static final int DIMENSION_MAX = 1 << 17;
 
     private final MemorySegment memory;

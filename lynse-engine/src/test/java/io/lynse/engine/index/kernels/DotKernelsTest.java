@@ -15,17 +15,17 @@ class DotKernelsTest {
     private static final int G = Lanes.GROUP_ROWS;
 
     @ParameterizedTest(name = "{0} components")
-    @ValueSource(ints = {4, 8, 12, 64, 384, 1032})
+    @ValueSource(ints = {8, 16, 24, 64, 384, 1032})
     void matchesScalarDotProduct(int components) {
         check(components, new Random(components), false);
     }
 
     /**
-     * Uses the largest codes with the same sign, so that a sum of four products comes as close as
+     * Uses the largest codes with the same sign, so that the sum of a block comes as close as
      * possible to overflowing a short.
      */
     @ParameterizedTest(name = "{0} components")
-    @ValueSource(ints = {4, 384, 131_072})
+    @ValueSource(ints = {8, 384, 131_072})
     void doesNotOverflowAtTheLargestCodes(int components) {
         check(components, new Random(components), true);
     }
@@ -42,30 +42,33 @@ class DotKernelsTest {
                     memory.set(ValueLayout.JAVA_BYTE, G + (long) i * G + lane, rows[row][i]);
                 }
             }
-            short[][] queries = new short[3][components];
-            for (int q = 0; q < 3; q++) {
-                for (int i = 0; i < components; i++) {
-                    queries[q][i] =
-                            (short) (extreme ? (q == 1 ? -63 : 63) : random.nextInt(127) - 63);
+            // Seven queries need one tile of each size.
+            short[][] queries = new short[7][components];
+            for (int q = 0; q < queries.length; q++) {
+                for (int block = 0; block < components; block += DotKernels.BLOCK) {
+                    for (int unit = 0; unit < DotKernels.BLOCK_SUM_MAX; unit++) {
+                        int i = block + random.nextInt(1 + q + q / 6);
+                        boolean negative = (extreme ? q : q + i) % 2 == 0;
+                        queries[q][i] = (short) (queries[q][i] + (negative ? -1 : 1));
+                    }
                 }
             }
-            int[] one = new int[2 * G];
-            int[] four = new int[4 * G];
-            DotKernels.dotFour(memory, G, DotKernels.interleave(queries, 0), four, 0);
-            for (int q = 0; q < 3; q++) {
-                DotKernels.dotOne(memory, G, queries[q], one, G);
-                for (int row = 0; row < G; row++) {
-                    int expected = 0;
-                    for (int i = 0; i < components; i++) expected += rows[row][i] * queries[q][i];
-                    assertThat(one[G + row])
-                            .as("query %d row %d alone", q, row)
-                            .isEqualTo(expected);
-                    assertThat(four[q * G + row])
-                            .as("query %d row %d of four", q, row)
-                            .isEqualTo(expected);
+            int[] dots = new int[DotKernels.TILE * G];
+            int q = 0;
+            for (DotKernels.Tile tile : DotKernels.tiles(queries)) {
+                DotKernels.dots(memory, G, tile, dots);
+                for (int slot = 0; slot < tile.queries(); slot++, q++) {
+                    for (int row = 0; row < G; row++) {
+                        int expected = 0;
+                        for (int i = 0; i < components; i++)
+                            expected += rows[row][i] * queries[q][i];
+                        assertThat(dots[slot * G + row])
+                                .as("query %d row %d", q, row)
+                                .isEqualTo(expected);
+                    }
                 }
             }
-            assertThat(four).as("the missing fourth query").endsWith(new int[G]);
+            assertThat(q).isEqualTo(queries.length);
         }
     }
 }

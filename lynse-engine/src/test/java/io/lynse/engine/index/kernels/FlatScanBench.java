@@ -126,7 +126,7 @@ final class FlatScanBench {
             add(
                     "scan " + metric,
                     1,
-                    codes.byteSize(),
+                    (double) codes.byteSize(),
                     () ->
                             sink +=
                                     serial.search(
@@ -138,7 +138,7 @@ final class FlatScanBench {
         add(
                 "scan IP k=100",
                 1,
-                codes.byteSize(),
+                (double) codes.byteSize(),
                 () ->
                         sink +=
                                 serial.search(
@@ -149,7 +149,7 @@ final class FlatScanBench {
         add(
                 "scan IP 2 threads",
                 1,
-                codes.byteSize(),
+                (double) codes.byteSize(),
                 () ->
                         sink +=
                                 parallel.search(
@@ -161,7 +161,7 @@ final class FlatScanBench {
             add(
                     "batch of " + batch,
                     batch,
-                    codes.byteSize(),
+                    (double) codes.byteSize(),
                     () ->
                             sink +=
                                     serial.searchAll(
@@ -173,7 +173,7 @@ final class FlatScanBench {
         add(
                 "batch of 32, 2 threads",
                 32,
-                codes.byteSize(),
+                (double) codes.byteSize(),
                 () ->
                         sink +=
                                 parallel.searchAll(
@@ -184,7 +184,7 @@ final class FlatScanBench {
         add(
                 "quantize",
                 1,
-                codes.byteSize(),
+                (double) codes.byteSize(),
                 () -> QuantizedVectors.of(vectors, () -> false).close());
 
         for (int i = 0; i < 15; i++) for (Variant variant : variants.values()) variant.body.run();
@@ -221,7 +221,7 @@ final class FlatScanBench {
             add(
                     elements.text() + " blocks, batch of " + batch,
                     batch,
-                    rows.byteSize(),
+                    (double) rows.byteSize(),
                     () -> {
                         float[][] queries = batch(next, batch).toArray(float[][]::new);
                         for (int r = 0; r < vectors.rows(); r += block) {
@@ -247,7 +247,7 @@ final class FlatScanBench {
                             vectors.quantized(),
                             new ScanOptions[] {options},
                             one,
-                            new short[0][],
+                            GroupScan.tiles(one),
                             new float[][] {query(i)});
             scan.scan(0, vectors.quantized().groups());
             Candidates candidates = scan.candidates(0);

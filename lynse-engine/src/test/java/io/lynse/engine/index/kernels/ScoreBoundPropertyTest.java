@@ -56,8 +56,11 @@ class ScoreBoundPropertyTest {
         for (int row = 0; row < rows.length; row++) {
             int group = row / Lanes.GROUP_ROWS;
             int lane = row % Lanes.GROUP_ROWS;
-            DotKernels.dotOne(
-                    quantized.memory(), quantized.groupOffset(group), codes.codes(), dots, 0);
+            DotKernels.dots(
+                    quantized.memory(),
+                    quantized.groupOffset(group),
+                    DotKernels.tiles(codes.codes()).getFirst(),
+                    dots);
             bound.computeBounds(dots[lane], quantized.statisticsOffset(group), lane);
             double exact = BruteForce.score(metric, query, rows[row]);
             double key = metric.higherIsBetter() ? -exact : exact;
