@@ -44,7 +44,7 @@ import java.lang.foreign.MemorySegment;
  * float score is then strictly worse than the limit.
  *
  * <p><b>Cost.</b> Cauchy-Schwarz overestimates a typical error about 20 times, which is acceptable:
- * for the top 10 of 61,436 sentence embeddings with 384 components, 30 rows remain to be rescored.
+ * for the top 10 of 61,436 sentence embeddings with 384 components, 23 rows remain to be rescored.
  */
 abstract sealed class ScoreBound permits InnerProductBound, CosineBound, L2Bound {
 
