@@ -19,7 +19,7 @@ final class PartBuilder {
     /** A part ends when it exceeds this size, so request memory places it outside the heap. */
     private static final int PART_BYTES = RequestMemory.HEAP_BLOCK_BYTES_MAX;
 
-    /** A writer's array grows by doubling, and both arrays exist during the copy. */
+    /** An upper bound: a writer leaves the end of a block unused if the next text does not fit. */
     private static final int HEAP_PER_ENCODED_BYTE = 3;
 
     private static final int HEAP_PER_STREAM = 1024;

@@ -4,8 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Encodes events in the format of {@link EventBatch}. Not thread-safe. */
@@ -80,18 +81,20 @@ public final class EventBatchWriter {
 
     /** Returns the size of the batch so far, without its two counts. */
     public int size() {
-        return names.size + events.size;
+        return names.size() + events.size();
     }
 
     /** Returns the exact size of the batch so far. */
     public int encodedBytes() {
-        return head().size + events.size;
+        return varint(nameCount()).size() + varint(count).size() + size();
     }
 
     /** Writes the batch at the buffer's position, and advances the position. */
     public void writeTo(ByteBuffer target) {
-        Output head = head();
-        target.put(head.bytes, 0, head.size).put(events.bytes, 0, events.size);
+        varint(nameCount()).writeTo(target);
+        names.writeTo(target);
+        varint(count).writeTo(target);
+        events.writeTo(target);
     }
 
     public byte[] toBytes() {
@@ -100,23 +103,40 @@ public final class EventBatchWriter {
         return batch;
     }
 
-    private Output head() {
-        var head = new Output();
-        head.reserve(2 * VARINT_BYTES_MAX + names.size);
-        head.putVarint(nameIndexes.size());
-        head.put(names.bytes, 0, names.size);
-        head.putVarint(count);
-        return head;
+    private static Output varint(int value) {
+        var out = new Output();
+        out.reserve(VARINT_BYTES_MAX);
+        out.putVarint(value);
+        return out;
     }
 
-    /** A growing array. The caller reserves space before it puts anything. */
+    /** A list of blocks, so that growing copies nothing. The caller reserves space before a put. */
     private static final class Output {
+        private static final int BLOCK_BYTES_MAX = 64 << 10;
+
+        private final List<ByteBuffer> fullBlocks = new ArrayList<>();
+        private int fullBlocksSize;
         private byte[] bytes = new byte[128];
         private int size;
 
+        int size() {
+            return fullBlocksSize + size;
+        }
+
+        void writeTo(ByteBuffer target) {
+            for (ByteBuffer block : fullBlocks) target.put(block.duplicate());
+            target.put(bytes, 0, size);
+        }
+
         void reserve(int more) {
-            if (size + more > bytes.length)
-                bytes = Arrays.copyOf(bytes, Math.max(size + more, 2 * bytes.length));
+            if (size + more > bytes.length) startBlock(more);
+        }
+
+        private void startBlock(int bytesMin) {
+            fullBlocks.add(ByteBuffer.wrap(bytes, 0, size));
+            fullBlocksSize += size;
+            size = 0;
+            bytes = new byte[Math.max(bytesMin, Math.min(BLOCK_BYTES_MAX, fullBlocksSize))];
         }
 
         void putLong(long value) {
