@@ -38,7 +38,7 @@ public final class EngineResources implements AutoCloseable {
             new SegmentIndexCache(SegmentIndexCache.defaultBytesMax());
     final SegmentIndexCache codeIndexes;
     final TaskPool codeIndexChecks = TaskPool.fixed("lynse-code-index", 1);
-    final GraphBuilds graphBuilds = GraphBuilds.ofThisProcess();
+    final GraphBuilds graphBuilds;
     final TaskPool mergeFollowUps = TaskPool.fixed("lynse-index", 1);
     final TaskPool verifications = TaskPool.lowPriority("lynse-verify");
 
@@ -78,6 +78,9 @@ public final class EngineResources implements AutoCloseable {
         approximateIndexes =
                 new ApproximateIndexes(
                         codeIndexes, settings.kernels() ? ScanKernels.best() : ScanKernels.STOCK);
+        graphBuilds =
+                GraphBuilds.ofThisProcess(
+                        settings.kernels() ? settings.quantization().bytesMax() : 0);
         searcher =
                 new Searcher(
                         searchPool,

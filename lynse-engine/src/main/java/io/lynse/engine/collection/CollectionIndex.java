@@ -66,6 +66,7 @@ final class CollectionIndex {
      * @return whether more rows are now covered by a graph
      */
     boolean onReaderPublished(DirectoryReader reader) {
+        merges.loadGraphs(reader);
         long linked = state.linked();
         IndexState now = merges.state(reader);
         state = now;

@@ -19,7 +19,7 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     @Override
     public int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam)
             throws IOException {
-        int width = width(k, beam);
+        int width = width(part, k, beam);
         if (!usesGraph(part, width)) return null;
         return GraphSearch.candidates(
                 ((SegmentView) part.part()).reader(), query, width, k, part.bits(), part.size());
@@ -27,7 +27,7 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
 
     @Override
     public long cost(SearchedPart part, int k, int beam) {
-        int width = width(k, beam);
+        int width = width(part, k, beam);
         int rows = part.part().size();
         if (!usesGraph(part, width)) return rows;
         // The fewer rows are accepted, the more nodes the search visits.
@@ -44,8 +44,12 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
         return GraphSearch.duplicateTolerance(index.graph().metric(), dimension);
     }
 
-    private int width(int k, int beam) {
-        return Math.max(k, Math.max(beam, index.beam()));
+    private int width(SearchedPart part, int k, int beam) {
+        double factor =
+                part.part() instanceof SegmentView segment
+                        ? GraphSearch.beamFactor(segment.reader())
+                        : 1;
+        return index.width(k, beam, factor);
     }
 
     /** A selective filter makes a scan faster than a graph search. */

@@ -77,9 +77,9 @@ final class Duplicates {
         return !unlinked.get(row);
     }
 
-    /** Returns the representatives that a graph search cannot reach. */
-    IntStream unlinkedRepresentatives() {
-        return Arrays.stream(unlinkedRepresentatives);
+    /** Returns the representatives that a graph search cannot reach. Do not change the array. */
+    int[] unlinkedRepresentatives() {
+        return unlinkedRepresentatives;
     }
 
     boolean hasDuplicates(int representative) {

@@ -29,12 +29,8 @@ public final class GraphBuildCounter {
     static final class Progress {
         private volatile int linked;
 
-        /**
-         * Records that a node is being scored. Nodes are linked in ascending order, so lower
-         * ordinals do not indicate progress.
-         */
-        void advanceTo(int ordinal) {
-            if (ordinal >= linked) linked = ordinal + 1;
+        void advanceTo(int linkedRows) {
+            linked = linkedRows;
         }
     }
 

@@ -1,73 +1,106 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.LinkBuilder;
+import io.lynse.engine.index.graph.Links;
+
+import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.index.MergeState;
 import org.apache.lucene.util.FixedBitSet;
-import org.apache.lucene.util.hnsw.HnswGraphBuilder;
-import org.apache.lucene.util.hnsw.InitializedHnswGraphBuilder;
-import org.apache.lucene.util.hnsw.OnHeapHnswGraph;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
- * Builds the graph of a merged segment with Lucene's HNSW builder, over the representatives only
- * ({@link Duplicates}). If a source segment has a suitable graph, the build starts from that graph.
+ * Builds the graph of a merged segment, over the representatives only ({@link Duplicates}). If a
+ * source segment has a suitable graph, the build starts from that graph. It then links only the
+ * added rows, and the nodes that deletes have cost too many neighbors.
  */
 final class GraphBuilder {
 
-    /**
-     * A graph that has lost a larger fraction of its nodes is rebuilt instead of repaired, as in
-     * Lucene's merges.
-     */
+    /** A graph that has lost a larger fraction of its nodes is rebuilt instead of repaired. */
     private static final double DELETED_FRACTION_MAX = 0.4;
 
-    private static final int REMOVED = -1;
+    /** A node's neighbors are chosen again if it has lost more than one in this many. */
+    private static final int LOST_DIVISOR = 8;
 
     /**
      * A graph of a source segment.
      *
-     * @param newRows for each old row its node in the new graph, or {@link #REMOVED}
-     * @param nodes the nodes of the new graph that the old graph provides
+     * @param newRows for each old row its node in the new graph, or {@link Links#NONE}
+     * @param nodes the number of nodes that the old graph provides
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Source(GraphReader reader, int[] newRows, FixedBitSet nodes) {}
+    private record Source(GraphReader reader, int[] newRows, int nodes) {}
 
     private GraphBuilder() {}
 
     /**
      * @param representatives the representative of each merged row, from {@link
      *     DuplicateFinder#representatives}
+     * @param progress receives the number of rows that need no more linking
      */
-    static OnHeapHnswGraph build(
+    static Links build(
             GraphSpec spec,
             MergeState merge,
+            FloatVectorValues vectors,
             int[] representatives,
-            RandomVectorScorerSupplier scorers)
+            GraphMemory memory,
+            IntConsumer progress)
             throws IOException {
         int rows = representatives.length;
-        long seed = HnswGraphBuilder.randSeed;
+        var links = new Links(rows, spec.m());
+        var damaged = new FixedBitSet(rows);
+        var weakened = new boolean[rows];
         Source source = largestSource(spec, merge, representatives);
-        // A builder that starts from a graph skips the nodes of that graph.
-        HnswGraphBuilder builder =
-                source == null
-                        ? HnswGraphBuilder.create(
-                                scorers, spec.m(), spec.efConstruction(), seed, rows)
-                        : InitializedHnswGraphBuilder.fromGraph(
-                                scorers,
-                                spec.efConstruction(),
-                                seed,
-                                source.reader.graph(),
-                                source.newRows,
-                                source.nodes,
-                                rows,
-                                merge::checkAborted);
-        for (int row = 0; row < rows; row++) {
-            merge.checkAborted();
-            if (representatives[row] == row) builder.addGraphNode(row);
+        if (source != null) copy(source, links, damaged, weakened, merge);
+        int[] nodes =
+                IntStream.range(0, rows)
+                        .filter(row -> representatives[row] == row)
+                        .filter(row -> !links.contains(row) || damaged.get(row))
+                        .toArray();
+        var settings =
+                new LinkBuilder.Settings(
+                        spec.metric(),
+                        spec.efConstruction(),
+                        spec.alpha(),
+                        Runtime.getRuntime().availableProcessors());
+        try (GraphMemory.Lease lease = memory.tryQuantize(vectors, spec, 0, merge::checkAborted)) {
+            LinkBuilder.build(
+                    links,
+                    new LinkBuilder.Changes(nodes, weakened),
+                    vectors,
+                    lease == null ? null : lease.codes(),
+                    settings,
+                    linked -> progress.accept(rows - nodes.length + linked),
+                    merge::checkAborted);
         }
-        return builder.getCompletedGraph();
+        return links;
+    }
+
+    /** Copies the links between surviving nodes, and marks the nodes that have lost links. */
+    private static void copy(
+            Source source, Links links, FixedBitSet damaged, boolean[] weakened, MergeState merge)
+            throws IOException {
+        int[] newRows = source.newRows;
+        source.reader.forEachList(
+                merge::checkAborted,
+                (level, oldNode, neighbors, count) -> {
+                    int node = newRows[oldNode];
+                    int kept = 0;
+                    for (int i = 0; i < count; i++) {
+                        int neighbor = newRows[neighbors[i]];
+                        if (neighbor == Links.NONE) continue;
+                        neighbors[kept++] = neighbor;
+                        if (node == Links.NONE) weakened[neighbor] = true;
+                    }
+                    if (node == Links.NONE) return;
+                    links.add(node, level);
+                    links.set(level, node, neighbors, kept);
+                    if ((count - kept) * LOST_DIVISOR > count) damaged.set(node);
+                });
     }
 
     private static @Nullable Source largestSource(
@@ -78,9 +111,7 @@ final class GraphBuilder {
             if (reader == null || !reader.spec().equals(spec)) continue;
             Source source = source(reader, merge.docMaps[i], representatives);
             if (source == null) continue;
-            if (largest == null || source.nodes.cardinality() > largest.nodes.cardinality()) {
-                largest = source;
-            }
+            if (largest == null || source.nodes > largest.nodes) largest = source;
         }
         return largest;
     }
@@ -94,20 +125,20 @@ final class GraphBuilder {
             throws IOException {
         Duplicates duplicates = reader.duplicates();
         var newRows = new int[reader.graph().size()];
-        Arrays.fill(newRows, REMOVED);
+        Arrays.fill(newRows, Links.NONE);
         var nodes = new FixedBitSet(representatives.length);
         int linked = 0;
         for (int row = 0; row < newRows.length; row++) {
             if (!duplicates.isLinked(row)) continue;
             linked++;
             int merged = mergedRows.get(row);
-            if (merged == REMOVED) continue;
+            if (merged < 0) continue; // The row is deleted.
             int node = representatives[merged];
             if (node == DuplicateFinder.ZERO || nodes.getAndSet(node)) return null;
             newRows[row] = node;
         }
         return nodes.cardinality() > linked * (1 - DELETED_FRACTION_MAX)
-                ? new Source(reader, newRows, nodes)
+                ? new Source(reader, newRows, nodes.cardinality())
                 : null;
     }
 }

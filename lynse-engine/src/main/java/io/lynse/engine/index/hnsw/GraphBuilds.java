@@ -14,28 +14,51 @@ import java.util.concurrent.TimeUnit;
 public final class GraphBuilds {
 
     /**
-     * A graph build may use half of the heap. Requests use up to a quarter (see
+     * A graph build may use a third of the heap. Requests use up to a quarter (see
      * docs/reference/limits.md).
      */
-    private static final int HEAP_DIVISOR = 2;
+    private static final int HEAP_DIVISOR = 3;
+
+    /** The neighbor lists of loaded graphs may use an eighth of the heap. */
+    private static final int LOADED_HEAP_DIVISOR = 8;
 
     private static final long CANCEL_CHECK_MILLIS = 50;
 
     private final long heapMax;
+    private final GraphMemory memory;
     private final Semaphore buildPermit = new Semaphore(1, true);
 
     private final GraphBuildCounter nodeCounter = new GraphBuildCounter();
 
     /**
      * @param heapMax the heap in bytes that one graph build may use
+     * @param codeBytesMax the off-heap limit for the codes of all graphs. With 0, builds and
+     *     searches use the full vectors.
      */
-    public GraphBuilds(long heapMax) {
+    public GraphBuilds(long heapMax, long codeBytesMax) {
         this.heapMax = heapMax;
+        memory =
+                new GraphMemory(
+                        codeBytesMax, Runtime.getRuntime().maxMemory() / LOADED_HEAP_DIVISOR);
     }
 
-    /** Returns an instance that allows a build to use half of the JVM's maximum heap. */
+    /** Returns an instance with the default limits. It has no limit for codes. */
     public static GraphBuilds ofThisProcess() {
-        return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+        return ofThisProcess(Long.MAX_VALUE);
+    }
+
+    /** Returns an instance that allows a build to use a third of the JVM's maximum heap. */
+    public static GraphBuilds ofThisProcess(long codeBytesMax) {
+        return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, codeBytesMax);
+    }
+
+    /** Returns the off-heap size of the codes of all loaded graphs and of the running build. */
+    public long codeBytes() {
+        return memory.codeBytes();
+    }
+
+    GraphMemory memory() {
+        return memory;
     }
 
     /** Returns the heap in bytes that one graph build may use. */

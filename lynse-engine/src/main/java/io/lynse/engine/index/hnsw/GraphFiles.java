@@ -1,13 +1,13 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.Links;
+
 import org.apache.lucene.codecs.CodecUtil;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsReader;
 import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.store.IndexOutput;
-import org.apache.lucene.util.hnsw.NeighborArray;
-import org.apache.lucene.util.hnsw.OnHeapHnswGraph;
 import org.apache.lucene.util.packed.DirectMonotonicWriter;
 
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class GraphFiles {
     private static final int OFFSET_BLOCK_SHIFT = 16;
     private static final int END_OF_FIELDS = -1;
 
-    private final OnHeapHnswGraph graph;
+    private final Links graph;
     private final int[] representatives;
     private final int firstZero;
     private final List<int[]> levels = new ArrayList<>();
@@ -52,7 +52,7 @@ final class GraphFiles {
      * @param representatives see {@link DuplicateFinder#representatives}; the graph has exactly
      *     these nodes
      */
-    GraphFiles(OnHeapHnswGraph graph, int[] representatives) {
+    GraphFiles(Links graph, int[] representatives) {
         this.graph = graph;
         this.representatives = representatives;
         firstZero =
@@ -60,11 +60,12 @@ final class GraphFiles {
                         .findFirst()
                         .orElse(-1);
         levels.add(rows().toArray());
-        if (graph.size() == 0) return;
-        for (int level = 1; level < graph.numLevels(); level++) levels.add(nodesOn(level));
+        if (graph.entry() == Links.NONE) return;
+        for (int level = 1; level <= graph.topLevel(graph.entry()); level++)
+            levels.add(nodesOn(level));
         // The reader enters a graph of one level at row 0, which may be unlinked. A second level
         // names the entry node.
-        if (levels.size() == 1) levels.add(new int[] {graph.entryNode()});
+        if (levels.size() == 1) levels.add(new int[] {graph.entry()});
     }
 
     @SuppressWarnings("EnumOrdinal") // The file format stores the ordinal.
@@ -86,7 +87,7 @@ final class GraphFiles {
             meta.writeVLong(index.getFilePointer() - start);
             meta.writeVInt(field.getVectorDimension());
             meta.writeInt(representatives.length);
-            meta.writeVInt(graph.maxConn());
+            meta.writeVInt(graph.m());
             meta.writeVInt(levels.size());
             for (int[] nodes : levels.subList(1, levels.size())) {
                 meta.writeVInt(nodes.length);
@@ -140,9 +141,8 @@ final class GraphFiles {
                 representative == DuplicateFinder.ZERO ? firstZero : representative, node
             };
         }
-        if (level >= graph.numLevels()) return new int[0];
-        NeighborArray neighbors = graph.getNeighbors(level, node);
-        int[] sorted = Arrays.copyOf(neighbors.nodes(), neighbors.size());
+        if (level > graph.topLevel(node)) return new int[0];
+        int[] sorted = graph.neighbors(level, node);
         Arrays.sort(sorted);
         return sorted;
     }
@@ -160,7 +160,7 @@ final class GraphFiles {
     }
 
     private int[] nodesOn(int level) {
-        return rows().filter(row -> graph.nodeExistAtLevel(level, row)).toArray();
+        return rows().filter(row -> graph.topLevel(row) >= level).toArray();
     }
 
     private IntStream rows() {

@@ -95,6 +95,24 @@ public final class GraphMerges {
         scheduler.disableAutoIOThrottle();
         config.setMergeScheduler(scheduler);
         config.setMergePolicy(policy);
+        // Lucene publishes a merged segment after the warmer, so its first search is already fast.
+        config.setMergedSegmentWarmer(segment -> builds.memory().load(segment, this::checkAborted));
+    }
+
+    /** Starts to load the reader's graphs that searches will use. Does not block. */
+    public void loadGraphs(DirectoryReader reader) {
+        GraphSpec spec = requested;
+        if (spec == null) return;
+        for (LeafReaderContext leaf : reader.leaves()) {
+            if (GraphSearch.hasGraph(leaf.reader(), spec.metric())) {
+                builds.memory().requestLoad(leaf.reader());
+            }
+        }
+    }
+
+    private void checkAborted() throws IOException {
+        GraphMerge running = proposed;
+        if (running != null) running.checkAborted();
     }
 
     /**

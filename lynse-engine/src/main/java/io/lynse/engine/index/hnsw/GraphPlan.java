@@ -24,8 +24,8 @@ sealed interface GraphPlan {
     int TAIL_DIVISOR = 32;
 
     /**
-     * A graph segment is rewritten when more than one in this many rows is deleted. Lucene repairs
-     * and reuses the links if at most 40% are deleted.
+     * A graph segment is rewritten when more than one in this many rows is deleted. The build
+     * repairs and reuses the links if at most 40% are deleted.
      */
     int DELETED_DIVISOR = 5;
 

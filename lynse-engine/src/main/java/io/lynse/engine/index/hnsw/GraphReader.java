@@ -1,31 +1,46 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.Links;
+import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
 
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.hnsw.HnswGraphProvider;
 import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
 import org.apache.lucene.index.ByteVectorValues;
+import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.FieldInfo;
 import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.search.AcceptDocs;
 import org.apache.lucene.search.KnnCollector;
 import org.apache.lucene.store.DataAccessHint;
+import org.apache.lucene.util.IORunnable;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters and its {@link
- * Duplicates}.
+ * Wraps Lucene's reader of a segment with a graph, and adds the graph's parameters, its {@link
+ * Duplicates} and, once {@link GraphMemory} has loaded it, the graph in memory.
  */
 final class GraphReader extends KnnVectorsReader {
 
     private final KnnVectorsReader in;
     private final GraphSpec spec;
+    private final AtomicBoolean loadBegun = new AtomicBoolean();
     private volatile @Nullable Duplicates duplicates;
+    private volatile @Nullable GraphMemory memory;
+    private volatile @Nullable LoadedGraph loaded;
+    private volatile GraphMemory.@Nullable Lease lease;
+
+    /** Receives a neighbor list, which it may change. */
+    interface ListConsumer {
+        void accept(int level, int node, int[] neighbors, int count);
+    }
 
     /**
      * @param in a {@link HnswGraphProvider}
@@ -46,6 +61,11 @@ final class GraphReader extends KnnVectorsReader {
                 : null;
     }
 
+    /** Returns the graph reader of a segment, or null if the segment has no graph. */
+    static @Nullable GraphReader of(LeafReader segment) {
+        return segment instanceof CodecReader codec ? of(codec.getVectorReader()) : null;
+    }
+
     GraphSpec spec() {
         return spec;
     }
@@ -59,6 +79,62 @@ final class GraphReader extends KnnVectorsReader {
     Duplicates duplicates() throws IOException {
         Duplicates known = duplicates;
         return known != null ? known : readDuplicates();
+    }
+
+    /** Reads the neighbor lists of the linked rows, level by level from level 0. */
+    void forEachList(IORunnable checkAborted, ListConsumer consumer) throws IOException {
+        Duplicates unlinked = duplicates();
+        HnswGraph graph = graph();
+        var neighbors = new int[2 * spec.m()];
+        for (int level = 0; level < graph.numLevels(); level++) {
+            for (HnswGraph.NodesIterator nodes = graph.getNodesOnLevel(level); nodes.hasNext(); ) {
+                checkAborted.run();
+                int node = nodes.nextInt();
+                if (!unlinked.isLinked(node)) continue;
+                graph.seek(level, node);
+                int count = graph.neighborCount();
+                for (int i = 0; i < count; i++) neighbors[i] = graph.nextNeighbor();
+                consumer.accept(level, node, neighbors, count);
+            }
+        }
+    }
+
+    Links readLinks(IORunnable checkAborted) throws IOException {
+        var links = new Links(graph().size(), spec.m());
+        forEachList(
+                checkAborted,
+                (level, node, neighbors, count) -> {
+                    links.add(node, level);
+                    links.set(level, node, neighbors, count);
+                });
+        return links;
+    }
+
+    /** Returns the graph in memory, or null if it is not loaded. */
+    @Nullable LoadedGraph loaded() {
+        return loaded;
+    }
+
+    /** Requests a load again if an earlier one was cancelled or did not fit. Does not block. */
+    void retryLoad(LeafReader segment) {
+        GraphMemory requested = memory;
+        if (requested != null && !loadBegun.get()) requested.requestLoad(segment);
+    }
+
+    /** Returns false if a load is running, has completed or has failed. */
+    boolean tryBeginLoad(GraphMemory into) {
+        memory = into;
+        return loadBegun.compareAndSet(false, true);
+    }
+
+    void cancelLoad() {
+        loadBegun.set(false);
+    }
+
+    /** Publishes the graph and takes over the lease. The caller must retain the segment. */
+    void completeLoad(LoadedGraph graph, GraphMemory.Lease graphLease) {
+        lease = graphLease;
+        loaded = graph;
     }
 
     private synchronized Duplicates readDuplicates() throws IOException {
@@ -121,6 +197,11 @@ final class GraphReader extends KnnVectorsReader {
 
     @Override
     public void close() throws IOException {
-        in.close();
+        GraphMemory.Lease held = lease;
+        lease = null;
+        loaded = null;
+        try (held) {
+            in.close();
+        }
     }
 }

@@ -1,9 +1,9 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.index.Metric;
 
-import org.apache.lucene.index.CodecReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.AcceptDocs;
@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * Searches the graph of one segment with Lucene's HNSW search. Rows that are not live are traversed
- * but not returned. The results are candidates, and the caller computes their exact scores.
- * Stateless.
+ * Searches the graph of one segment: in memory if it is loaded, and otherwise with Lucene's HNSW
+ * search. Rows that are not live are traversed but not returned. The results are candidates, and
+ * the caller computes their exact scores. Stateless.
  */
 public final class GraphSearch {
 
@@ -56,6 +56,19 @@ public final class GraphSearch {
                 && metric == GraphSpec.metricOf(segment.getSegmentInfo().info);
     }
 
+    /** Returns whether the segment has a graph that is loaded into memory. */
+    public static boolean isLoaded(LeafReader reader) {
+        GraphReader graph = GraphReader.of(reader);
+        return graph != null && graph.loaded() != null;
+    }
+
+    /** Returns the factor by which the segment's data needs a wider beam than embeddings do. */
+    public static double beamFactor(LeafReader reader) {
+        GraphReader graph = GraphReader.of(reader);
+        LoadedGraph loaded = graph == null ? null : graph.loaded();
+        return loaded == null ? 1 : loaded.beamFactor();
+    }
+
     /**
      * Finds the candidates for a query.
      *
@@ -75,25 +88,55 @@ public final class GraphSearch {
         if (liveCount <= expectedVisits(beam) || liveCount < reader.maxDoc() / LIVE_DIVISOR) {
             return null;
         }
-        Duplicates duplicates = duplicates(reader);
-        long visitLimit =
+        GraphReader graph = Objects.requireNonNull(GraphReader.of(reader));
+        Duplicates duplicates = graph.duplicates();
+        int visitLimit =
                 duplicates.isEmpty()
                         ? Integer.MAX_VALUE
-                        : expectedVisits(beam) * VISIT_LIMIT_FACTOR;
-        var collector = new TopKnnCollector(beam, (int) Math.min(visitLimit, Integer.MAX_VALUE));
+                        : Math.clamp(
+                                expectedVisits(beam) * VISIT_LIMIT_FACTOR, 0, Integer.MAX_VALUE);
         Bits accepted =
                 duplicates.isEmpty() ? live : new LiveGroups(duplicates, live, reader.maxDoc());
-        reader.searchNearestVectors(
-                RowDocument.VECTOR, query, collector, new LiveDocs(accepted, liveCount));
+        int[] unlinked = duplicates.unlinkedRepresentatives();
+        LoadedGraph loaded = graph.loaded();
+        int[] documents;
+        if (loaded == null) {
+            graph.retryLoad(reader);
+            var collector = new TopKnnCollector(beam, visitLimit);
+            documents =
+                    searchStored(
+                            reader, query, collector, new LiveDocs(accepted, liveCount), unlinked);
+        } else {
+            double tolerance = 2 * duplicateTolerance(graph.spec().metric(), query.length);
+            var limits =
+                    new LoadedGraph.Limits(
+                            beam, k, duplicates.isEmpty() ? 0 : tolerance, visitLimit);
+            // A loaded graph has no unlinked nodes, so it needs no filter if all rows are live.
+            documents = loaded.nearest(query, limits, live == null ? null : accepted, unlinked);
+        }
+        if (documents == null
+                || !hasLiveRows(documents, duplicates, live, Math.min(k, liveCount))) {
+            return null;
+        }
+        Arrays.sort(documents);
+        return documents;
+    }
+
+    private static int @Nullable [] searchStored(
+            LeafReader reader,
+            float[] query,
+            TopKnnCollector collector,
+            AcceptDocs accepted,
+            int[] unlinked)
+            throws IOException {
+        reader.searchNearestVectors(RowDocument.VECTOR, query, collector, accepted);
         if (collector.earlyTerminated()) return null;
         ScoreDoc[] found = collector.topDocs().scoreDocs;
         // If all scores are equal, as for a zero query, the candidates are arbitrary. A scan orders
         // the ties by id.
         if (found.length > 1 && found[0].score == found[found.length - 1].score) return null;
-        int[] documents = Arrays.stream(found).mapToInt(hit -> hit.doc).toArray();
-        if (!hasLiveRows(documents, duplicates, live, Math.min(k, liveCount))) return null;
-        return IntStream.concat(Arrays.stream(documents), duplicates.unlinkedRepresentatives())
-                .sorted()
+        return IntStream.concat(
+                        Arrays.stream(found).mapToInt(hit -> hit.doc), Arrays.stream(unlinked))
                 .toArray();
     }
 
@@ -116,13 +159,12 @@ public final class GraphSearch {
     }
 
     private static Duplicates duplicates(LeafReader reader) throws IOException {
-        return Objects.requireNonNull(GraphReader.of(((CodecReader) reader).getVectorReader()))
-                .duplicates();
+        return Objects.requireNonNull(GraphReader.of(reader)).duplicates();
     }
 
     private static boolean hasLiveRows(
             int[] documents, Duplicates duplicates, @Nullable Bits live, int required) {
-        if (documents.length >= required) return true;
+        if (documents.length - duplicates.unlinkedRepresentatives().length >= required) return true;
         IntStream rows =
                 IntStream.concat(
                         Arrays.stream(documents), Arrays.stream(documents).flatMap(duplicates::of));

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param metric IP, L2 or COSINE
  * @param m the maximum number of links per node on the upper levels. Level 0 allows twice as many.
  * @param efConstruction the number of candidates considered when linking a new node
+ * @param alpha DiskANN's pruning factor, at least 1. Larger values keep more links.
  */
-public record GraphSpec(Metric metric, int m, int efConstruction) {
+public record GraphSpec(Metric metric, int m, int efConstruction, float alpha) {
 
     /** The upper limits that Lucene imposes. */
     public static final int M_MAX = 512;
@@ -24,7 +25,15 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
     private static final String M_ATTRIBUTE = "lynse.hnsw.m";
     private static final String EF_CONSTRUCTION_ATTRIBUTE = "lynse.hnsw.ef_construction";
 
+    /** Optional, with a default of 1. Releases that do not know it ignore it. */
+    private static final String ALPHA_ATTRIBUTE = "lynse.hnsw.alpha";
+
+    public GraphSpec(Metric metric, int m, int efConstruction) {
+        this(metric, m, efConstruction, 1);
+    }
+
     public GraphSpec {
+        if (!(alpha >= 1)) throw new IllegalArgumentException("alpha must be at least 1: " + alpha);
         if (metric != Metric.IP && metric != Metric.L2 && metric != Metric.COSINE) {
             throw new IllegalArgumentException("HNSW does not support the metric " + metric);
         }
@@ -47,17 +56,20 @@ public record GraphSpec(Metric metric, int m, int efConstruction) {
         segment.putAttribute(METRIC_ATTRIBUTE, metric.name());
         segment.putAttribute(M_ATTRIBUTE, Integer.toString(m));
         segment.putAttribute(EF_CONSTRUCTION_ATTRIBUTE, Integer.toString(efConstruction));
+        if (alpha != 1) segment.putAttribute(ALPHA_ATTRIBUTE, Float.toString(alpha));
     }
 
     /** Returns the specification stored in a segment, or null if it has no graph. */
     static @Nullable GraphSpec of(SegmentInfo segment) {
         Metric metric = metricOf(segment);
+        String alpha = segment.getAttribute(ALPHA_ATTRIBUTE);
         return metric == null
                 ? null
                 : new GraphSpec(
                         metric,
                         intAttribute(segment, M_ATTRIBUTE),
-                        intAttribute(segment, EF_CONSTRUCTION_ATTRIBUTE));
+                        intAttribute(segment, EF_CONSTRUCTION_ATTRIBUTE),
+                        alpha == null ? 1 : Float.parseFloat(alpha));
     }
 
     /** Returns the metric of the segment's graph, or null if it has no graph. */

@@ -1,5 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.Links;
 import io.lynse.model.ElementType;
 
 import org.apache.lucene.codecs.KnnFieldVectorsWriter;
@@ -18,7 +19,6 @@ import org.apache.lucene.store.FileDataHint;
 import org.apache.lucene.store.FileTypeHint;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.util.IORunnable;
-import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 
 import java.io.IOException;
 
@@ -49,7 +49,7 @@ final class GraphWriter extends KnnVectorsWriter {
         this.spec = spec;
         this.builds = builds;
         this.buildCounter = buildCounter;
-        flat = VectorsFormat.flat(elements, spec.metric(), progress::advanceTo);
+        flat = VectorsFormat.flat(elements, spec.metric());
         writer = flat.fieldsWriter(state);
     }
 
@@ -83,14 +83,15 @@ final class GraphWriter extends KnnVectorsWriter {
             FloatVectorValues vectors = reader.getFloatVectorValues(field.name);
             int[] representatives =
                     DuplicateFinder.representatives(vectors, spec.metric(), merge::checkAborted);
-            RandomVectorScorerSupplier scorers =
-                    reader.getFlatVectorScorer(field.name)
-                            .getRandomVectorScorerSupplier(
-                                    field.getVectorSimilarityFunction(), vectors);
-            new GraphFiles(
-                            GraphBuilder.build(spec, merge, representatives, scorers),
-                            representatives)
-                    .write(state, field);
+            Links links =
+                    GraphBuilder.build(
+                            spec,
+                            merge,
+                            vectors,
+                            representatives,
+                            builds.memory(),
+                            progress::advanceTo);
+            new GraphFiles(links, representatives).write(state, field);
         }
     }
 

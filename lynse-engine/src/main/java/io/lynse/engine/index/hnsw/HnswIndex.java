@@ -1,40 +1,65 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.model.index.IndexMode;
 import io.lynse.model.index.IndexParameter;
 import io.lynse.model.index.IndexParameters;
+import io.lynse.model.index.Metric;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HNSW index requested for a collection. Parameter names and defaults match LynseDB, except for
- * the default beam width.
+ * The graph index requested for a collection, by an HNSW or a DiskANN mode. Parameter names match
+ * LynseDB. So do the defaults, unless they are too low for a recall of 0.95.
  *
- * @param beam the minimum number of candidates that a search keeps. The request's k and nprobe can
- *     raise it.
+ * @param beam the minimum number of candidates that a search keeps, or {@link #AUTOMATIC}. The
+ *     request's k and nprobe can raise it.
  */
 public record HnswIndex(GraphSpec graph, int beam) {
 
+    /** The beam of an index without {@code ef_search}. It depends on k and on the data. */
+    static final int AUTOMATIC = 0;
+
     static final int M = 16;
     static final int EF_CONSTRUCTION = 128;
+    static final float ALPHA = 1.2f;
 
-    /**
-     * The default beam width. On 61,436 real embeddings of 384 dimensions, recall@10 is 0.951 at
-     * 32, 0.971 at 50 (LynseDB's default), 0.979 at 64 and 0.986 at 100.
-     */
-    static final int BEAM = 64;
-
-    /**
-     * Returns the index for a mode, or null if there is no mode or the engine serves it with exact
-     * search.
-     */
+    /** Returns the index for a mode, or null if there is no mode or the mode has no graph. */
     public static @Nullable HnswIndex of(@Nullable IndexMode mode, IndexParameters parameters) {
         if (mode == null || !mode.usesGraph()) return null;
+        if (mode.family() == IndexMode.Family.DISKANN) {
+            return new HnswIndex(diskAnn(mode.metric(), parameters), AUTOMATIC);
+        }
         int m = parameters.intValue(IndexParameter.M, M);
         int efConstruction = parameters.intValue(IndexParameter.EF_CONSTRUCTION, EF_CONSTRUCTION);
-        // MAX_LEVEL is ignored, because Lucene does not limit the number of levels.
+        // MAX_LEVEL is ignored, because fewer levels would only make searches slower.
         return new HnswIndex(
                 new GraphSpec(mode.metric(), m, efConstruction),
-                parameters.intValue(IndexParameter.EF_SEARCH, BEAM));
+                parameters.intValue(IndexParameter.EF_SEARCH, AUTOMATIC));
+    }
+
+    /**
+     * Returns the number of candidates that a search keeps.
+     *
+     * @param requested the request's nprobe, or 0
+     * @param factor see {@link GraphSearch#beamFactor}
+     */
+    public int width(int k, int requested, double factor) {
+        int least = beam != AUTOMATIC ? beam : (int) (factor * Math.max(LoadedGraph.BEAM, 2.0 * k));
+        return Math.max(k, Math.max(requested, least));
+    }
+
+    /** Values beyond the limits of the graph are lowered, because DiskANN modes accept them. */
+    private static GraphSpec diskAnn(Metric metric, IndexParameters parameters) {
+        int cap = parameters.intValue(IndexParameter.MAX_DEGREE, Integer.MAX_VALUE);
+        int degree = Math.min(cap, parameters.intValue(IndexParameter.R, 2 * M));
+        int candidates = parameters.intValue(IndexParameter.L, EF_CONSTRUCTION);
+        return new GraphSpec(
+                metric,
+                Math.clamp(degree / 2, 1, GraphSpec.M_MAX),
+                Math.min(candidates, GraphSpec.EF_CONSTRUCTION_MAX),
+                parameters.values().get(IndexParameter.ALPHA) instanceof Number alpha
+                        ? alpha.floatValue()
+                        : ALPHA);
     }
 }

@@ -9,10 +9,8 @@ import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.hnsw.RandomVectorScorer;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
-import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
 import java.io.IOException;
-import java.util.function.IntConsumer;
 
 /**
  * Wraps Lucene's scorer to use the collection's metric. Lucene fixes a field's similarity function
@@ -30,17 +28,8 @@ final class MetricScorer implements FlatVectorsScorer {
 
     private final VectorSimilarityFunction function;
     private final float fallbackScore;
-    private final IntConsumer progress;
 
     MetricScorer(Metric metric) {
-        this(metric, ordinal -> {});
-    }
-
-    /**
-     * @param progress receives the ordinal of each vector that is being linked during a graph build
-     */
-    MetricScorer(Metric metric, IntConsumer progress) {
-        this.progress = progress;
         function =
                 switch (metric) {
                     // Maps the inner product of unnormalized vectors to a positive score.
@@ -57,7 +46,7 @@ final class MetricScorer implements FlatVectorsScorer {
     @Override
     public RandomVectorScorerSupplier getRandomVectorScorerSupplier(
             VectorSimilarityFunction ignored, KnnVectorValues vectors) throws IOException {
-        return supplier(LUCENE.getRandomVectorScorerSupplier(function, vectors));
+        return LUCENE.getRandomVectorScorerSupplier(function, vectors);
     }
 
     @Override
@@ -73,21 +62,7 @@ final class MetricScorer implements FlatVectorsScorer {
         throw new UnsupportedOperationException("byte vector queries are not supported");
     }
 
-    private RandomVectorScorerSupplier supplier(RandomVectorScorerSupplier in) {
-        return new RandomVectorScorerSupplier() {
-            @Override
-            public UpdateableRandomVectorScorer scorer() throws IOException {
-                return new BuildScorer(in.scorer());
-            }
-
-            @Override
-            public RandomVectorScorerSupplier copy() throws IOException {
-                return supplier(in.copy());
-            }
-        };
-    }
-
-    private class Scorer implements RandomVectorScorer {
+    private final class Scorer implements RandomVectorScorer {
 
         private final RandomVectorScorer in;
 
@@ -125,22 +100,6 @@ final class MetricScorer implements FlatVectorsScorer {
         @Override
         public Bits getAcceptOrds(Bits acceptDocs) {
             return in.getAcceptOrds(acceptDocs);
-        }
-    }
-
-    private final class BuildScorer extends Scorer implements UpdateableRandomVectorScorer {
-
-        private final UpdateableRandomVectorScorer in;
-
-        BuildScorer(UpdateableRandomVectorScorer in) {
-            super(in);
-            this.in = in;
-        }
-
-        @Override
-        public void setScoringOrdinal(int ordinal) throws IOException {
-            in.setScoringOrdinal(ordinal);
-            progress.accept(ordinal);
         }
     }
 }

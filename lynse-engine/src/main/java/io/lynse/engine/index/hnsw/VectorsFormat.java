@@ -19,7 +19,6 @@ import org.apache.lucene.index.SegmentWriteState;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.function.IntConsumer;
 
 /**
  * The vector format of a segment: flat vectors, optionally with an HNSW graph. The segment's {@link
@@ -88,7 +87,7 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
     public KnnVectorsReader fieldsReader(SegmentReadState state) throws IOException {
         GraphSpec spec = GraphSpec.of(state.segmentInfo);
         if (spec == null) return withoutGraph().fieldsReader(state);
-        FlatVectorsFormat flat = flat(elements, spec.metric(), ordinal -> {});
+        FlatVectorsFormat flat = flat(elements, spec.metric());
         return new GraphReader(
                 new Lucene99HnswVectorsReader(state, flat.fieldsReader(state)), spec);
     }
@@ -99,13 +98,9 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
         return CollectionSpec.DIMENSION_MAX;
     }
 
-    /**
-     * Returns the flat format for the vectors of a segment with a graph.
-     *
-     * @param progress the build progress callback of {@link MetricScorer}
-     */
-    static FlatVectorsFormat flat(ElementType elements, Metric metric, IntConsumer progress) {
-        return flat(elements, new MetricScorer(metric, progress));
+    /** Returns the flat format for the vectors of a segment with a graph. */
+    static FlatVectorsFormat flat(ElementType elements, Metric metric) {
+        return flat(elements, new MetricScorer(metric));
     }
 
     private FlatVectorsFormat withoutGraph() {

@@ -1,7 +1,9 @@
 package io.lynse.engine.index.hnsw;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.ElementType;
 import io.lynse.model.index.Metric;
@@ -18,6 +20,7 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.FilterMergePolicy;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NoMergePolicy;
 import org.apache.lucene.index.SegmentCommitInfo;
 import org.apache.lucene.index.SegmentInfos;
@@ -31,7 +34,9 @@ import org.apache.lucene.util.hnsw.HnswGraph;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,10 +58,52 @@ class GraphFilesIT {
     private final Random random = new Random(1);
 
     @Test
-    void matchesLuceneGraphWithoutDuplicates() throws IOException {
+    void luceneFindsEveryRowInTheWrittenGraph() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
-        assertThat(links(merged(segment(LYNSE, rows))))
-                .isEqualTo(links(segment(new LuceneWriterFormat(), rows)));
+        try (DirectoryReader reader = DirectoryReader.open(merged(segment(LYNSE, rows)))) {
+            LeafReader segment = reader.leaves().getFirst().reader();
+            assertThat(GraphSearch.isLoaded(segment)).isFalse();
+            for (int row = 0; row < ROWS; row++) {
+                assertThat(GraphSearch.candidates(segment, rows.get(row), 64, 1, null, ROWS))
+                        .contains(row);
+            }
+        }
+    }
+
+    @Test
+    void loadsAndSearchesLuceneGraph() throws IOException {
+        List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
+        var memory = new GraphMemory(Long.MAX_VALUE, Long.MAX_VALUE);
+        try (DirectoryReader reader =
+                DirectoryReader.open(segment(new LuceneWriterFormat(), rows))) {
+            LeafReader segment = reader.leaves().getFirst().reader();
+            memory.load(segment, () -> {});
+            assertThat(GraphSearch.isLoaded(segment)).isTrue();
+            assertThat(graphReader(reader).readLinks(() -> {}).entry())
+                    .isEqualTo(graphReader(reader).graph().entryNode());
+            for (int row = 0; row < ROWS; row += 10) {
+                assertThat(GraphSearch.candidates(segment, rows.get(row), 64, 1, null, ROWS))
+                        .containsExactly(row);
+            }
+        }
+        assertThat(memory.codeBytes()).as("closing the segment frees the codes").isZero();
+    }
+
+    @Test
+    void loadsGraphOnceAnotherHasFreedTheBudget() throws IOException {
+        List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
+        Directory stored = segment(new LuceneWriterFormat(), rows);
+        var memory = new GraphMemory(Long.MAX_VALUE, Links.heapBytes(ROWS, SPEC.m()));
+        try (DirectoryReader reader = DirectoryReader.open(stored)) {
+            LeafReader segment = reader.leaves().getFirst().reader();
+            try (DirectoryReader other = DirectoryReader.open(stored)) {
+                memory.load(other.leaves().getFirst().reader(), () -> {});
+                memory.load(segment, () -> {});
+                assertThat(GraphSearch.isLoaded(segment)).isFalse();
+            }
+            assertThat(GraphSearch.candidates(segment, rows.get(7), 64, 1, null, ROWS)).contains(7);
+            await().atMost(Duration.ofMinutes(1)).until(() -> GraphSearch.isLoaded(segment));
+        }
     }
 
     @Test
@@ -89,13 +136,14 @@ class GraphFilesIT {
     @Test
     void mergeReusesStoredGraph() throws IOException {
         List<float[]> rows = IntStream.range(0, ROWS).mapToObj(_ -> vector()).toList();
-        // A build from scratch would insert the rows in the same order, so the stored graph gets a
-        // narrower beam.
+        // A narrow beam makes the stored graph differ from a rebuilt one.
         Directory stored = segment(new LuceneWriterFormat(4), rows);
-        List<String> before = links(stored);
-        assertThat(links(merged(stored)))
-                .isEqualTo(before)
-                .isNotEqualTo(links(merged(segment(LYNSE, rows))));
+        var before = new HashSet<>(links(stored));
+        // The merge replaces only the few links that it needs to make every row reachable.
+        assertThat(links(merged(stored)).stream().filter(before::contains).count())
+                .isGreaterThan(before.size() * 99L / 100);
+        assertThat(links(merged(segment(LYNSE, rows))).stream().filter(before::contains).count())
+                .isLessThan(before.size() * 90L / 100);
     }
 
     private float[] vector() {
@@ -196,8 +244,7 @@ class GraphFilesIT {
         @Override
         public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
             SPEC.writeTo(state.segmentInfo);
-            FlatVectorsFormat flat =
-                    VectorsFormat.flat(ElementType.FLOAT32, SPEC.metric(), _ -> {});
+            FlatVectorsFormat flat = VectorsFormat.flat(ElementType.FLOAT32, SPEC.metric());
             return new Lucene99HnswVectorsWriter(
                     state, SPEC.m(), beam, flat, flat.fieldsWriter(state), 1, null, 0);
         }

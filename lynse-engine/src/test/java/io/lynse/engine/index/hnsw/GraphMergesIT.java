@@ -113,7 +113,7 @@ class GraphMergesIT {
     }
 
     private void open(long heapMax) throws IOException {
-        var builds = new GraphBuilds(heapMax);
+        var builds = new GraphBuilds(heapMax, Long.MAX_VALUE);
         var buildCounter = new GraphBuildCounter();
         merges = merges(builds, buildCounter);
         var config =

@@ -30,7 +30,7 @@ class HnswIndexTest {
                 .isEqualTo(
                         new HnswIndex(
                                 new GraphSpec(metric, HnswIndex.M, HnswIndex.EF_CONSTRUCTION),
-                                HnswIndex.BEAM));
+                                HnswIndex.AUTOMATIC));
     }
 
     @Test

@@ -1,0 +1,112 @@
+package io.lynse.engine.index.graph;
+
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.IORunnable;
+import org.apache.lucene.util.LongHeap;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Measures how much wider than usual the beam of a graph must be. Embeddings need no widening, but
+ * data without structure does, such as Gaussian noise in many dimensions.
+ *
+ * <p>Sampled nodes serve as queries, and each is hidden from its own search. A scan of the codes
+ * provides the ground truth. The result depends only on the graph and its vectors.
+ */
+final class BeamCalibration {
+
+    private static final int SAMPLES = 96;
+    private static final int K = 10;
+    private static final double RECALL_MIN = 0.955;
+    private static final double GROWTH = 1.5;
+    private static final double FACTOR_MAX = 64;
+
+    /** The scan compares all samples with this many rows while they are in the CPU cache. */
+    private static final int BLOCK_ROWS = 256;
+
+    /**
+     * @param nearest the complemented keys of the nearest other nodes according to the codes
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Sample(int node, float[] query, CodeScorer scorer, LongHeap nearest) {}
+
+    private BeamCalibration() {}
+
+    /** Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. */
+    static double factor(
+            Links links,
+            GraphCodes codes,
+            FloatVectorValues vectors,
+            int beam,
+            IORunnable checkAborted)
+            throws IOException {
+        List<Sample> samples = samples(links, codes, vectors);
+        for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
+            checkAborted.run();
+            for (Sample sample : samples) scanBlock(links, sample, from);
+        }
+        samples.removeIf(sample -> sample.nearest.size() < K);
+        var exact = new VectorScorer(vectors, codes.metric());
+        var bounds = new float[samples.size()];
+        for (int i = 0; i < bounds.length; i++) bounds[i] = farthest(samples.get(i), exact);
+        var search = new RerankedSearch(links, codes, vectors);
+        double factor = 1;
+        for (; factor < FACTOR_MAX && beam * factor < links.rows(); factor *= GROWTH) {
+            int hits = 0;
+            for (int i = 0; i < bounds.length; i++) {
+                checkAborted.run();
+                hits += hits(search, samples.get(i), (int) (beam * factor), bounds[i]);
+            }
+            if (hits >= RECALL_MIN * K * bounds.length) break;
+        }
+        return factor;
+    }
+
+    private static List<Sample> samples(Links links, GraphCodes codes, FloatVectorValues vectors)
+            throws IOException {
+        var samples = new ArrayList<Sample>();
+        var random = new SplittableRandom(links.rows());
+        for (int tries = 0; tries < links.rows() && samples.size() < SAMPLES; tries++) {
+            int node = random.nextInt(links.rows());
+            if (!links.contains(node) || node == links.entry()) continue;
+            float[] query = vectors.vectorValue(node).clone();
+            var scorer = new CodeScorer(codes);
+            scorer.fromQuery(query);
+            samples.add(new Sample(node, query, scorer, new LongHeap(K)));
+        }
+        return samples;
+    }
+
+    private static void scanBlock(Links links, Sample sample, int from) {
+        for (int row = from; row < Math.min(links.rows(), from + BLOCK_ROWS); row++) {
+            if (row == sample.node || !links.contains(row)) continue;
+            sample.nearest.insertWithOverflow(~BeamSearch.key(sample.scorer.distance(row), row));
+        }
+    }
+
+    /** Returns the largest true distance among the nodes that the scan found. */
+    private static float farthest(Sample sample, VectorScorer exact) throws IOException {
+        exact.fromQuery(sample.query);
+        float farthest = Float.NEGATIVE_INFINITY;
+        while (sample.nearest.size() > 0) {
+            farthest = Math.max(farthest, exact.distance(BeamSearch.node(~sample.nearest.pop())));
+        }
+        return farthest;
+    }
+
+    private static int hits(RerankedSearch search, Sample sample, int beam, float bound)
+            throws IOException {
+        search.hide(sample.node);
+        // If the graph gives no answer, the caller scans, which finds every row.
+        if (!search.search(sample.query, beam, K, null, Integer.MAX_VALUE)) return K;
+        int hits = 0;
+        while (hits < Math.min(K, search.resultCount())
+                && BeamSearch.distance(search.result(hits)) <= bound) {
+            hits++;
+        }
+        return hits;
+    }
+}

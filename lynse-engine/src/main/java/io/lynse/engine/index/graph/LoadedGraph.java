@@ -1,0 +1,98 @@
+package io.lynse.engine.index.graph;
+
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.IORunnable;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+
+/**
+ * A graph in memory that is ready for searches. Searches reuse their buffers and allocate only
+ * their result. Thread-safe. The codes and vectors must stay open during use.
+ */
+public final class LoadedGraph {
+
+    /** The default beam width, for which {@link #beamFactor} is measured. */
+    public static final int BEAM = 64;
+
+    private final Links links;
+    private final GraphCodes codes;
+    private final FloatVectorValues vectors;
+    private final double beamFactor;
+    private final Queue<RerankedSearch> idle =
+            new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
+
+    /**
+     * Measures the graph's recall, which takes as long as about 100 scans of the codes in cache.
+     *
+     * @param checkAborted throws to cancel the work
+     */
+    public LoadedGraph(
+            Links links, GraphCodes codes, FloatVectorValues vectors, IORunnable checkAborted)
+            throws IOException {
+        this.links = links;
+        this.codes = codes;
+        this.vectors = vectors;
+        beamFactor = BeamCalibration.factor(links, codes, vectors.copy(), BEAM, checkAborted);
+    }
+
+    /** Returns the factor by which the default beam must grow to reach a recall of about 0.95. */
+    public double beamFactor() {
+        return beamFactor;
+    }
+
+    /**
+     * The limits of one search.
+     *
+     * @param beam the number of nodes that the traversal keeps, at least k
+     * @param k the number of nodes to return
+     * @param tolerance further nodes are returned if they are within this distance of the k-th
+     * @param visitsMax the number of visited nodes at which the search gives up
+     */
+    public record Limits(int beam, int k, double tolerance, int visitsMax) {}
+
+    /**
+     * Finds the nearest nodes.
+     *
+     * @param accepted the nodes that may be returned, or null for all
+     * @param unlinked rows outside the graph that compete with the nodes. They do not count toward
+     *     k, and they need not be accepted.
+     * @return the rows in no particular order, or null if the caller should scan: the search gave
+     *     up, or it found only ties
+     */
+    public int @Nullable [] nearest(
+            float[] query, Limits limits, @Nullable Bits accepted, int[] unlinked)
+            throws IOException {
+        if (links.entry() == Links.NONE) return null;
+        RerankedSearch search = idle.poll();
+        if (search == null) search = new RerankedSearch(links, codes, vectors.copy());
+        boolean found = search.search(query, limits.beam, limits.k, accepted, limits.visitsMax);
+        int[] rows = found ? competitive(search, limits, unlinked) : null;
+        idle.offer(search);
+        return rows;
+    }
+
+    private static int[] competitive(RerankedSearch search, Limits limits, int[] unlinked)
+            throws IOException {
+        double bound = Double.POSITIVE_INFINITY;
+        if (search.resultCount() >= limits.k) {
+            float last = BeamSearch.distance(search.result(limits.k - 1));
+            bound = last + Math.abs(last) * VectorScorer.RELATIVE_ERROR + limits.tolerance;
+        }
+        int count = Math.min(limits.k, search.resultCount());
+        while (count < search.resultCount()
+                && !(BeamSearch.distance(search.result(count)) > bound)) {
+            count++;
+        }
+        var rows = new int[count + unlinked.length];
+        for (int rank = 0; rank < count; rank++) rows[rank] = BeamSearch.node(search.result(rank));
+        for (int row : unlinked) {
+            if (!(search.distance(row) > bound)) rows[count++] = row;
+        }
+        return count == rows.length ? rows : Arrays.copyOf(rows, count);
+    }
+}

@@ -1,0 +1,190 @@
+package io.lynse.engine.index.graph;
+
+import io.lynse.model.index.Metric;
+
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.ArrayUtil;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Chooses the neighbors of nodes, for one thread of a build. It compares codes, and switches to the
+ * full vectors for a node whose neighbors are too close for the codes to rank.
+ *
+ * <p>Candidates are considered nearest first. A candidate is <em>occluded</em> if a chosen neighbor
+ * is closer to it than the node is. Remaining space goes to the candidates that are occluded by
+ * less than the factor alpha, as in DiskANN (Subramanya et al., 2019).
+ */
+final class NodeLinker {
+
+    /** The rank of the candidate whose distance the codes must resolve. */
+    private static final int RESOLVED_RANK = 3;
+
+    private final Links links;
+    private final int beam;
+    private final float alpha;
+    private final BeamSearch search;
+    private final VectorScorer precise;
+    private final NodeScorer fast;
+    private final int[] chosen;
+    private long[] candidates = new long[0];
+    private boolean[] rejected = new boolean[0];
+
+    /**
+     * @param vectors for use by this instance only
+     * @param codes null to compare only the full vectors
+     */
+    NodeLinker(
+            Links links,
+            FloatVectorValues vectors,
+            @Nullable GraphCodes codes,
+            Metric metric,
+            int beam,
+            float alpha) {
+        this.links = links;
+        this.beam = beam;
+        this.alpha = alpha;
+        search = new BeamSearch(links);
+        precise = new VectorScorer(vectors, metric);
+        fast = codes == null ? precise : new CodeScorer(codes);
+        chosen = new int[links.capacity(0)];
+    }
+
+    /**
+     * Searches the graph, without changing it, and returns a node's neighbors by level. The node
+     * may already be in the graph.
+     */
+    int[][] chooseNeighbors(int node, int topLevel) throws IOException {
+        var lists = new int[topLevel + 1][0];
+        int highest = Math.min(topLevel, links.topLevel(links.entry()));
+        fast.fromNode(node);
+        int start = search.descend(fast, highest);
+        for (int level = highest; level >= 0; level--) {
+            NodeScorer scorer = fast;
+            scorer.fromNode(node);
+            search.search(scorer, level, start, beam);
+            if (!resolvesResults(scorer)) {
+                scorer = precise;
+                scorer.fromNode(node);
+                search.search(scorer, level, search.descend(scorer, level), beam);
+            }
+            start = BeamSearch.node(search.result(0));
+            int count = collectCandidates(scorer, level, node);
+            lists[level] = Arrays.copyOf(chosen, select(scorer, count, links.capacity(level)));
+        }
+        return lists;
+    }
+
+    /**
+     * Links a node to a neighbor. If the list is full, its neighbors are chosen again.
+     *
+     * @param weakened set for each node that loses an incoming link on level 0
+     */
+    void link(int level, int node, int neighbor, boolean[] weakened) throws IOException {
+        if (links.tryLink(level, node, neighbor)) return;
+        int[] all = Arrays.copyOf(links.neighbors(level, node), links.capacity(level) + 1);
+        all[all.length - 1] = neighbor;
+        NodeScorer scorer = fast;
+        rank(scorer, node, all);
+        float resolved = BeamSearch.distance(candidates[Math.min(RESOLVED_RANK, all.length - 1)]);
+        if (!scorer.resolves(resolved)) {
+            scorer = precise;
+            rank(scorer, node, all);
+        }
+        links.set(level, node, chosen, select(scorer, all.length, links.capacity(level)));
+        for (int i = 0; level == 0 && i < all.length; i++) {
+            if (rejected[i]) weakened[BeamSearch.node(candidates[i])] = true;
+        }
+    }
+
+    /**
+     * Searches for a node by its own vector.
+     *
+     * @return null if the search finds the node, and otherwise the nodes that it found, nearest
+     *     first
+     */
+    int @Nullable [] nearestIfLost(int node, int searchBeam) throws IOException {
+        fast.fromNode(node);
+        if (search.finds(fast, node, searchBeam)) return null;
+        if (!resolvesResults(fast)) {
+            precise.fromNode(node);
+            if (search.finds(precise, node, searchBeam)) return null;
+        }
+        return resultNodes();
+    }
+
+    /** Returns the nodes near a node that are reachable from the entry node, nearest first. */
+    int[] nearestReachable(int node, int searchBeam) throws IOException {
+        precise.fromNode(node);
+        search.search(precise, 0, links.entry(), searchBeam);
+        return resultNodes();
+    }
+
+    private int[] resultNodes() {
+        var nodes = new int[search.resultCount()];
+        Arrays.setAll(nodes, rank -> BeamSearch.node(search.result(rank)));
+        return nodes;
+    }
+
+    private boolean resolvesResults(NodeScorer scorer) {
+        int rank = Math.min(RESOLVED_RANK, search.resultCount() - 1);
+        return scorer.resolves(BeamSearch.distance(search.result(rank)));
+    }
+
+    /** Sorts the search results and the node's current neighbors into the candidates. */
+    private int collectCandidates(NodeScorer scorer, int level, int node) throws IOException {
+        candidates = ArrayUtil.grow(candidates, search.resultCount() + links.capacity(level));
+        int count = 0;
+        for (int rank = 0; rank < search.resultCount(); rank++) {
+            long key = search.result(rank);
+            if (BeamSearch.node(key) != node) candidates[count++] = key;
+        }
+        if (!links.contains(node)) return count;
+        int found = count;
+        for (int neighbor : links.neighbors(level, node)) {
+            long key = BeamSearch.key(scorer.distance(neighbor), neighbor);
+            if (Arrays.binarySearch(candidates, 0, found, key) < 0) candidates[count++] = key;
+        }
+        Arrays.sort(candidates, 0, count);
+        return count;
+    }
+
+    private void rank(NodeScorer scorer, int node, int[] others) throws IOException {
+        candidates = ArrayUtil.grow(candidates, others.length);
+        var distances = new float[others.length];
+        scorer.fromNode(node);
+        scorer.distances(others, others.length, distances);
+        for (int i = 0; i < others.length; i++) {
+            candidates[i] = BeamSearch.key(distances[i], others[i]);
+        }
+        Arrays.sort(candidates, 0, others.length);
+    }
+
+    /** Chooses among the sorted candidates, marks the others as rejected, and returns the count. */
+    private int select(NodeScorer scorer, int count, int capacity) throws IOException {
+        if (rejected.length < count) rejected = new boolean[candidates.length];
+        Arrays.fill(rejected, 0, count, true);
+        int size = selectUnoccluded(scorer, count, 0, capacity, 1);
+        return alpha > 1 ? selectUnoccluded(scorer, count, size, capacity, alpha) : size;
+    }
+
+    private int selectUnoccluded(
+            NodeScorer scorer, int count, int alreadyChosen, int capacity, float factor)
+            throws IOException {
+        int size = alreadyChosen;
+        for (int i = 0; i < count && size < capacity; i++) {
+            if (!rejected[i]) continue;
+            int candidate = BeamSearch.node(candidates[i]);
+            float bound = BeamSearch.distance(candidates[i]) / factor;
+            scorer.fromNode(candidate);
+            int compared = 0;
+            while (compared < size && scorer.distance(chosen[compared]) >= bound) compared++;
+            if (compared < size) continue;
+            rejected[i] = false;
+            chosen[size++] = candidate;
+        }
+        return size;
+    }
+}

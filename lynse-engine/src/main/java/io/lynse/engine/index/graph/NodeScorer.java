@@ -1,0 +1,36 @@
+package io.lynse.engine.index.graph;
+
+import java.io.IOException;
+
+/**
+ * Computes distances from one origin to nodes. A smaller distance is better, and no distance is
+ * NaN. Not thread-safe.
+ *
+ * <p>The distance from a query is the collection's score, negated for inner product. The distance
+ * from a node is the <em>link distance</em>, by which neighbors are chosen. It is the same, except
+ * for inner product, where it is {@code |x - y|^2 / (|x| |y|)}. By the inner product itself, the
+ * longest vectors would be the nearest neighbors of all nodes, and no node would link to the
+ * others. The link distance grows with the angle and with the ratio of the lengths, so every node
+ * has its own neighborhood. For vectors of equal length, it ranks like the inner product.
+ */
+sealed interface NodeScorer permits CodeScorer, VectorScorer {
+
+    /** Sets the origin to a query. The array must not change while it is the origin. */
+    void fromQuery(float[] query);
+
+    /** Sets the origin to a node. */
+    void fromNode(int node) throws IOException;
+
+    float distance(int node) throws IOException;
+
+    /** Computes the distances of the first {@code count} nodes. */
+    void distances(int[] nodes, int count, float[] distances) throws IOException;
+
+    /** Returns whether distances of this size from the origin node are accurate enough to rank. */
+    boolean resolves(float distance);
+
+    /** Rounds a distance to float32. A distance that overflow made undefined becomes the worst. */
+    static float rounded(double distance) {
+        return Double.isNaN(distance) ? Float.POSITIVE_INFINITY : (float) distance;
+    }
+}

@@ -1,0 +1,196 @@
+package io.lynse.engine.index.hnsw;
+
+import io.lynse.engine.index.graph.GraphCodes;
+import io.lynse.engine.index.graph.Links;
+import io.lynse.engine.index.graph.LoadedGraph;
+import io.lynse.engine.index.kernels.ScanKernels;
+import io.lynse.engine.row.RowDocument;
+
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.MergePolicy;
+import org.apache.lucene.util.IORunnable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Loads stored graphs into memory, within two budgets per process: one for the off-heap codes, and
+ * one for the neighbor lists on the heap. A loaded graph belongs to its {@link GraphReader}, and is
+ * freed when Lucene closes the segment's core. Lucene searches the graphs that are not loaded.
+ * Thread-safe.
+ */
+final class GraphMemory {
+
+    private static final Logger log = LoggerFactory.getLogger(GraphMemory.class);
+
+    /** The maximum number of queued graphs. The next search requests a rejected graph again. */
+    private static final int QUEUE_MAX = 1_024;
+
+    private static final int IDLE_SECONDS = 5;
+
+    private final long codeBytesMax;
+    private final long heapBytesMax;
+
+    /** Its one thread ends when it is idle, so the executor needs no shutdown. */
+    private final Executor loads =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(QUEUE_MAX),
+                    Thread.ofPlatform().daemon().name("lynse-graph-load").factory());
+
+    private long codeBytes; // Guarded by this.
+    private long heapBytes; // Guarded by this.
+
+    /** Codes and their share of the budgets. */
+    final class Lease implements AutoCloseable {
+
+        private final GraphCodes codes;
+        private final long leasedCodeBytes;
+        private final long leasedHeapBytes;
+
+        private Lease(GraphCodes codes, long leasedCodeBytes, long leasedHeapBytes) {
+            this.codes = codes;
+            this.leasedCodeBytes = leasedCodeBytes;
+            this.leasedHeapBytes = leasedHeapBytes;
+        }
+
+        GraphCodes codes() {
+            return codes;
+        }
+
+        @Override
+        public void close() {
+            codes.close();
+            release(leasedCodeBytes, leasedHeapBytes);
+        }
+    }
+
+    GraphMemory(long codeBytesMax, long heapBytesMax) {
+        this.codeBytesMax = ScanKernels.best() == ScanKernels.SIMD ? codeBytesMax : 0;
+        this.heapBytesMax = heapBytesMax;
+    }
+
+    /** Returns the off-heap size of all codes, including those of a running build. */
+    synchronized long codeBytes() {
+        return codeBytes;
+    }
+
+    /**
+     * Quantizes vectors, or returns null if a budget does not allow it.
+     *
+     * @param heap the bytes of heap to reserve together with the codes
+     */
+    @Nullable Lease tryQuantize(
+            FloatVectorValues vectors, GraphSpec spec, long heap, IORunnable checkAborted)
+            throws IOException {
+        if (codeBytesMax == 0) return null;
+        long bytes = GraphCodes.bytes(vectors.size(), vectors.dimension());
+        if (!reserve(bytes, heap)) return null;
+        try {
+            return new Lease(GraphCodes.of(vectors, spec.metric(), checkAborted), bytes, heap);
+        } catch (IOException | RuntimeException | Error failure) {
+            release(bytes, heap);
+            throw failure;
+        }
+    }
+
+    /** Loads a segment's graph on the calling thread, if it fits. Failures are only logged. */
+    void load(LeafReader segment, IORunnable checkAborted) {
+        GraphReader graph = GraphReader.of(segment);
+        if (graph != null && codeBytesMax > 0 && graph.tryBeginLoad(this)) {
+            load(segment, graph, checkAborted);
+        }
+    }
+
+    /** Starts to load a segment's graph, unless it is loaded or does not fit. Does not block. */
+    void requestLoad(LeafReader segment) {
+        GraphReader graph = GraphReader.of(segment);
+        if (graph == null || codeBytesMax == 0 || !graph.tryBeginLoad(this)) return;
+        int rows = segment.maxDoc();
+        int dimension = segment.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
+        if (!fits(GraphCodes.bytes(rows, dimension), Links.heapBytes(rows, graph.spec().m()))) {
+            graph.cancelLoad();
+            return;
+        }
+        try {
+            loads.execute(() -> loadRetained(segment, graph));
+        } catch (RejectedExecutionException rejected) {
+            graph.cancelLoad();
+        }
+    }
+
+    private void loadRetained(LeafReader segment, GraphReader graph) {
+        if (!segment.tryIncRef()) {
+            graph.cancelLoad();
+            return;
+        }
+        try (AutoCloseable _ = segment::decRef) {
+            load(segment, graph, () -> abortIfUnused(segment));
+        } catch (Exception failure) {
+            log.atWarn()
+                    .addKeyValue("segment", segment)
+                    .setCause(failure)
+                    .log("failed to release segment after loading its graph");
+        }
+    }
+
+    /** If the segment has a later reader, a search on that reader requests the load again. */
+    private static void abortIfUnused(LeafReader segment) throws IOException {
+        if (segment.getRefCount() == 1) {
+            throw new MergePolicy.MergeAbortedException("the segment's reader was closed");
+        }
+    }
+
+    private void load(LeafReader segment, GraphReader graph, IORunnable checkAborted) {
+        Lease lease = null;
+        try {
+            FloatVectorValues vectors = graph.getFloatVectorValues(RowDocument.VECTOR);
+            long heap = Links.heapBytes(vectors.size(), graph.spec().m());
+            lease = tryQuantize(vectors, graph.spec(), heap, checkAborted);
+            if (lease == null) {
+                graph.cancelLoad();
+                return;
+            }
+            Links links = graph.readLinks(checkAborted);
+            graph.completeLoad(new LoadedGraph(links, lease.codes, vectors, checkAborted), lease);
+            lease = null;
+        } catch (MergePolicy.MergeAbortedException aborted) {
+            graph.cancelLoad();
+        } catch (IOException | RuntimeException | InternalError | OutOfMemoryError failure) {
+            // The load stays marked as running, so it is not retried.
+            log.atWarn()
+                    .addKeyValue("rows", segment.maxDoc())
+                    .setCause(failure)
+                    .log("failed to load graph into memory; its searches will be slower");
+        } finally {
+            if (lease != null) lease.close();
+        }
+    }
+
+    private synchronized boolean fits(long codes, long heap) {
+        return codeBytes + codes <= codeBytesMax && heapBytes + heap <= heapBytesMax;
+    }
+
+    private synchronized boolean reserve(long codes, long heap) {
+        if (!fits(codes, heap)) return false;
+        codeBytes += codes;
+        heapBytes += heap;
+        return true;
+    }
+
+    private synchronized void release(long codes, long heap) {
+        codeBytes -= codes;
+        heapBytes -= heap;
+    }
+}
