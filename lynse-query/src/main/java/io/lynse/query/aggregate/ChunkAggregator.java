@@ -87,17 +87,18 @@ public final class ChunkAggregator {
     private void addColumns(String stream, ChunkReader reader, BitSet rows, KeySlots slots) {
         var groupOfSlot = new GroupTable.GroupState[slots.count()];
         var counts = new int[slots.count()];
-        var firstRows = new int[slots.count()];
+        var sampleRows = new int[slots.count()];
         if (slots.count() == 1) {
             counts[0] = rows.cardinality();
-            firstRows[0] = rows.nextSetBit(0);
+            sampleRows[0] = rows.nextSetBit(0);
         } else {
-            forEachRun(rows, (from, to) -> count(slots.slots(), from, to, counts, firstRows));
+            forEachRun(rows, (from, to) -> count(slots.slots(), from, to, counts, sampleRows));
         }
         for (int slot = 0; slot < counts.length; slot++) {
             if (counts[slot] == 0) continue;
             budget.checkDeadline(slot);
-            GroupTable.GroupState group = table.groupOf(row.reset(stream, reader, firstRows[slot]));
+            GroupTable.GroupState group =
+                    table.groupOf(row.reset(stream, reader, sampleRows[slot]));
             if (group == null) continue;
             group.rows += counts[slot];
             groupOfSlot[slot] = group;
@@ -106,9 +107,10 @@ public final class ChunkAggregator {
             addColumn(input, reader, rows, slots.slots(), groupOfSlot);
     }
 
-    private static void count(int[] slots, int from, int to, int[] counts, int[] firstRows) {
+    private static void count(int[] slots, int from, int to, int[] counts, int[] sampleRows) {
         for (int at = from; at < to; at++) {
-            if (counts[slots[at]]++ == 0) firstRows[slots[at]] = at;
+            counts[slots[at]]++;
+            sampleRows[slots[at]] = at;
         }
     }
 

@@ -195,11 +195,11 @@ final class PercentileAccumulator implements Accumulator {
     public @Nullable Object result(AggregateCall call) {
         if (isApproximate()) return Accumulator.finite(estimate(call.percentile()));
         if (count == 0) return null;
-        Arrays.sort(values, 0, count);
         int hundredths = (count - 1) * call.percentile();
-        double below = values[hundredths / 100];
+        int rank = hundredths / 100;
+        double below = QuickSelect.select(values, 0, count, rank);
         if (hundredths % 100 == 0) return below;
-        double above = values[hundredths / 100 + 1];
+        double above = QuickSelect.select(values, rank + 1, count, rank + 1);
         return Accumulator.finite(below + (above - below) * (hundredths % 100 / 100.0));
     }
 

@@ -11,6 +11,7 @@ import org.antlr.v4.runtime.atn.PredictionMode;
 import org.antlr.v4.runtime.tree.ErrorNode;
 import org.antlr.v4.runtime.tree.ParseTreeListener;
 import org.antlr.v4.runtime.tree.TerminalNode;
+import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 
@@ -18,6 +19,16 @@ import java.util.Locale;
 public final class QueryParser {
     static final int CHARS_MAX = 65_536;
     static final int NESTING_MAX = 50;
+
+    private static final int CACHED_CHARS_MAX = 1024;
+
+    /**
+     * A direct-mapped cache, because the coordinator and each shard parse the same text, once per
+     * page. Threads share it without locks: entries are immutable, so a race causes only a miss.
+     */
+    private static final @Nullable ParsedQuery[] RECENT = new ParsedQuery[64];
+
+    private record ParsedQuery(String text, Pipeline pipeline) {}
 
     private QueryParser() {}
 
@@ -27,6 +38,17 @@ public final class QueryParser {
      * @throws QueryException INVALID_QUERY, UNSUPPORTED_COMMAND or QUERY_TOO_LARGE
      */
     public static Pipeline parse(String text) {
+        if (text.length() > CACHED_CHARS_MAX) return parseUncached(text);
+        int slot = Math.floorMod(text.hashCode(), RECENT.length);
+        ParsedQuery parsed = RECENT[slot];
+        if (parsed == null || !parsed.text.equals(text)) {
+            parsed = new ParsedQuery(text, parseUncached(text));
+            RECENT[slot] = parsed;
+        }
+        return parsed.pipeline;
+    }
+
+    private static Pipeline parseUncached(String text) {
         if (text.length() > CHARS_MAX) {
             throw new QueryException(
                     QueryException.Code.QUERY_TOO_LARGE,

@@ -8,8 +8,6 @@ import io.lynse.streams.segment.codec.PackedLongs;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Reads the parts of one chunk on first use, and keeps them. The methods throw {@link
@@ -21,7 +19,6 @@ final class ChunkDecoder {
     private final ChunkDirectory directory;
     private final ColumnDecoder templateColumn;
     private final @Nullable ColumnDecoder[] columns;
-    private final Map<String, Integer> columnOfName;
     private final ByteSink scratch = new ByteSink();
     private @Nullable RowTemplate @Nullable [] templates;
     private long @Nullable [] times;
@@ -31,16 +28,9 @@ final class ChunkDecoder {
     ChunkDecoder(SegmentChunk chunk) {
         frames = chunk.file().newFrameReader();
         size = chunk.size();
-        int directoryBytes = chunk.entry().directoryBytes();
-        long directoryOffset = chunk.offset() + chunk.entry().bytes() - directoryBytes;
-        directory =
-                ChunkDirectory.readFrom(
-                        frames.read(directoryOffset, directoryBytes), chunk.offset());
+        directory = DirectoryCache.get(chunk, frames);
         templateColumn = new ColumnDecoder(frames, directory.templates(), size);
         columns = new ColumnDecoder[directory.fields().size()];
-        columnOfName = HashMap.newHashMap(columns.length);
-        for (int i = 0; i < columns.length; i++)
-            columnOfName.put(directory.fields().get(i).name(), i);
     }
 
     ChunkDirectory directory() {
@@ -77,7 +67,7 @@ final class ChunkDecoder {
     }
 
     @Nullable ColumnDecoder column(String name) {
-        Integer index = columnOfName.get(name);
+        Integer index = directory.indexOfField().get(name);
         return index == null ? null : column(index);
     }
 

@@ -11,7 +11,9 @@ import io.lynse.streams.segment.codec.ValueList;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Locates the parts of a chunk. The notation is that of {@link SegmentFormat}. See also {@link
@@ -47,7 +49,9 @@ record ChunkDirectory(
         int timesBytes,
         int sequencesBytes,
         ColumnInfo templates,
-        List<ColumnInfo> fields) {
+        List<ColumnInfo> fields,
+        Map<String, Integer> indexOfField) {
+
     static final int BLOOM_PAGE_BYTES = BloomPages.PAGE_BYTES + Integer.BYTES;
 
     /**
@@ -67,7 +71,7 @@ record ChunkDirectory(
         /** Returns the number of rows that have the field. */
         int rowCount() {
             long count = 0;
-            for (FieldSummary type : types) count += type.count();
+            for (int i = 0; i < types.size(); i++) count += types.get(i).count();
             return (int) count;
         }
 
@@ -121,6 +125,18 @@ record ChunkDirectory(
         }
     }
 
+    static ChunkDirectory of(
+            long offset,
+            int timesBytes,
+            int sequencesBytes,
+            ColumnInfo templates,
+            List<ColumnInfo> fields) {
+        Map<String, Integer> indexOfField = HashMap.newHashMap(fields.size());
+        for (int i = 0; i < fields.size(); i++) indexOfField.put(fields.get(i).name(), i);
+        return new ChunkDirectory(
+                offset, timesBytes, sequencesBytes, templates, fields, indexOfField);
+    }
+
     void writeTo(ByteSink out) {
         out.writeVarint(timesBytes);
         out.writeVarint(sequencesBytes);
@@ -139,6 +155,6 @@ record ChunkDirectory(
             previous = ColumnInfo.readFrom(in, previous.end());
             fields.add(previous);
         }
-        return new ChunkDirectory(offset, timesBytes, sequencesBytes, templates, fields);
+        return of(offset, timesBytes, sequencesBytes, templates, fields);
     }
 }

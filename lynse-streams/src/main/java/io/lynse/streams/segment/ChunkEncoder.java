@@ -135,7 +135,7 @@ final class ChunkEncoder {
         for (ColumnEncoder column : columns.values())
             fields.add(column.writeTo(out, frames, count, /* searchedByValue= */ true));
         var directory = new ByteSink();
-        new ChunkDirectory(0, timesBytes, sequencesBytes, templateInfo, fields).writeTo(directory);
+        ChunkDirectory.of(0, timesBytes, sequencesBytes, templateInfo, fields).writeTo(directory);
         int directoryBytes =
                 directory.size() <= PLAIN_DIRECTORY_BYTES_MAX
                         ? FrameWriter.writePlain(directory, out)

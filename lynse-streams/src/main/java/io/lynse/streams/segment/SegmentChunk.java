@@ -3,8 +3,13 @@ package io.lynse.streams.segment;
 import io.lynse.query.source.ChunkReader;
 import io.lynse.query.source.EventChunk;
 
-/** The chunk that starts at {@code offset} in a segment file. */
-record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry) implements EventChunk {
+/**
+ * The chunk that starts at {@code offset} in a segment file.
+ *
+ * @param cacheKey its key in the {@link DirectoryCache}
+ */
+record SegmentChunk(SegmentFile file, long offset, ChunkEntry entry, long cacheKey)
+        implements EventChunk {
     @Override
     public int size() {
         return entry.events();

@@ -102,7 +102,7 @@ public final class SegmentFile implements AutoCloseable {
     public void verify(LongConsumer onBytesRead) throws IOException {
         readForMaintenance(
                 () -> {
-                    readIndex();
+                    readEntries();
                     if (crc32(input, onBytesRead) != description.crc32())
                         throw new CorruptSegmentException(input.name(), "checksum mismatch");
                 });
@@ -134,15 +134,21 @@ public final class SegmentFile implements AutoCloseable {
         return loaded;
     }
 
-    private List<SegmentChunk> readIndex() throws IOException {
+    private List<ChunkEntry> readEntries() throws IOException {
         List<ChunkEntry> entries = SegmentFormat.readIndex(input);
         if (!SegmentDescription.of(input.length(), description.crc32(), entries)
                 .equals(description))
             throw new CorruptSegmentException(input.name(), "it does not match the manifest");
+        return entries;
+    }
+
+    private List<SegmentChunk> readIndex() throws IOException {
+        List<ChunkEntry> entries = readEntries();
         var index = new ArrayList<SegmentChunk>();
         long offset = SegmentFormat.HEADER_BYTES;
+        long cacheKey = DirectoryCache.newKeys(entries.size());
         for (ChunkEntry entry : entries) {
-            index.add(new SegmentChunk(this, offset, entry));
+            index.add(new SegmentChunk(this, offset, entry, cacheKey++));
             offset += entry.bytes();
         }
         return List.copyOf(index);

@@ -121,7 +121,8 @@ public final class SegmentIndex {
                             corruption -> {
                                 throw bytes.onCorruption(corruption);
                             });
-            return new SegmentChunkReader(new SegmentChunk(file, offset, entry), bytes::release);
+            return new SegmentChunkReader(
+                    new SegmentChunk(file, offset, entry, DirectoryCache.NO_KEY), bytes::release);
         }
     }
 }
