@@ -5,6 +5,7 @@ import io.lynse.storage.log.SyncQueue.Waiter;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -94,6 +95,17 @@ final class LogTruncator {
      *     segment, because pins can be added concurrently.
      */
     void trim(LongSupplier firstRetained) throws IOException {
+        // A checkpoint can release dozens of segments, and no write proceeds during a trim.
+        var removed = new ArrayList<LogDisk.File>();
+        try {
+            removeOldest(firstRetained, removed);
+        } finally {
+            files.closeInBackground(removed);
+        }
+    }
+
+    private void removeOldest(LongSupplier firstRetained, List<LogDisk.File> removed)
+            throws IOException {
         while (true) {
             @Nullable Segment dropped;
             lock.lock();
@@ -105,7 +117,7 @@ final class LogTruncator {
                 lock.unlock();
             }
             if (dropped == null) return;
-            files.remove(dropped);
+            files.removeWithoutClosing(dropped, removed);
         }
     }
 

@@ -127,6 +127,37 @@ final class SegmentFiles {
         segment.file = null;
         if (file == null) return; // The file was never created.
         file.close();
+        unlink(segment);
+    }
+
+    /**
+     * Like {@link #remove}, but leaves the file open. The kernel frees the pages and blocks of a
+     * deleted file when it is closed, which takes milliseconds.
+     *
+     * @param open receives the file, for {@link #closeInBackground}
+     */
+    void removeWithoutClosing(Segment segment, List<LogDisk.File> open) throws IOException {
+        LogDisk.File file = segment.file;
+        segment.file = null;
+        if (file == null) return;
+        open.add(file);
+        unlink(segment);
+    }
+
+    void closeInBackground(List<LogDisk.File> removed) {
+        if (!removed.isEmpty())
+            background.execute(() -> removed.forEach(SegmentFiles::closeRemoved));
+    }
+
+    private static void closeRemoved(LogDisk.File file) {
+        try {
+            file.close();
+        } catch (IOException ignored) {
+            // The log no longer needs the file's contents.
+        }
+    }
+
+    private void unlink(Segment segment) throws IOException {
         boolean keep;
         synchronized (this) {
             keep = spare == Spare.NONE && segment.header.capacity() == capacityMax;

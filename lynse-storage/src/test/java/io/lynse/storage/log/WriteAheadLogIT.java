@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.Lsn;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -127,5 +131,39 @@ class WriteAheadLogIT {
         var bytes = new byte[(int) (lsn * 31 % 3_000)];
         Arrays.fill(bytes, (byte) lsn);
         return ByteBuffer.wrap(bytes);
+    }
+
+    @Test
+    void closesTrimmedFilesSoThatTheirSpaceIsFreed() throws IOException {
+        var settings = new LogSettings(64 << 10, 16 << 10, 1 << 20, Duration.ofDays(1));
+        try (var log = WriteAheadLog.open(directory, settings)) {
+            Lsn last = Lsn.NONE;
+            for (int i = 0; i < 20; i++)
+                last = log.append(new Epoch(1), 7, 1, ByteBuffer.allocate(16_000));
+            log.sync(last).join();
+            assertThat(openFiles()).hasSizeGreaterThan(3);
+
+            log.retention().trimTo(last, RetentionLimits.DEFAULT);
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(openFiles()).hasSize(1));
+        }
+    }
+
+    /** Returns the files of the log that this process has open, including deleted ones. */
+    private List<Path> openFiles() throws IOException {
+        var open = new ArrayList<Path>();
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    Path file = Files.readSymbolicLink(descriptor);
+                    if (file.startsWith(directory.toRealPath())) open.add(file);
+                } catch (NoSuchFileException closed) {
+                    // The descriptor was closed after it was listed.
+                }
+            }
+        }
+        return open;
     }
 }
