@@ -46,7 +46,8 @@ class ReadMemoryIT {
     private static final int DIMENSION = 8192;
 
     private final FakeCluster cluster = new FakeCluster();
-    private final MemoryBudget heap = new MemoryBudget("on the heap", 64 << 20);
+    // With a larger budget, the vectors would be on the heap.
+    private final MemoryBudget heap = new MemoryBudget("on the heap", 4 << 20);
     private final MemoryBudget offHeap = new MemoryBudget("outside", 64 << 20);
 
     @BeforeEach

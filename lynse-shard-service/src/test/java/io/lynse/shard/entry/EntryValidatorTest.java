@@ -335,9 +335,9 @@ class EntryValidatorTest {
         var vectors =
                 new Vectors(
                         1,
-                        300_000,
+                        1_100_000,
                         io.lynse.model.ElementType.FLOAT32,
-                        ByteBuffer.allocate(1_200_000));
+                        ByteBuffer.allocate(4_400_000));
         var batch = new RowBatch(WriteKind.ADD, vectors, Ids.of(1), FieldBlock.NONE, new int[] {0});
         try (var memory = new RequestMemory(MemoryBudget.unlimited(), MemoryBudget.unlimited())) {
             EncodedEntry entry =
