@@ -139,9 +139,10 @@ public final class CodeIndexer implements AutoCloseable {
      * @param target the number of rows to index, or null on the first call. Later writes do not
      *     extend the wait.
      */
+    @SuppressWarnings("ReferenceEquality") // A waiter is identified by its instance.
     private void await(
             CollectionId id, CompletableFuture<IndexState> waiter, @Nullable Long target) {
-        if (!waiter.equals(waiters.get(id))) return; // A later waiter completes this one.
+        if (waiters.get(id) != waiter) return; // A later waiter completes this one.
         try {
             if (target == null) collections.flush(id);
             Coverage coverage = inspect(id, collections.wanted(id), true);

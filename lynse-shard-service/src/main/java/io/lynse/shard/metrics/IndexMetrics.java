@@ -57,12 +57,12 @@ public final class IndexMetrics implements MultiCollector {
                         stats -> stats.builds().progress()),
                 gauge(
                         "lynse_index_linked_rows",
-                        "rows indexed in HNSW graphs",
+                        "rows that are in an index",
                         all,
                         stats -> stats.state().linked()),
                 gauge(
                         "lynse_index_unlinked_rows",
-                        "live rows that are not in a graph yet and are scanned by searches",
+                        "rows that are not in an index yet and are scanned by searches",
                         all,
                         IndexStats::unlinked),
                 problems(all),
@@ -118,9 +118,9 @@ public final class IndexMetrics implements MultiCollector {
                 GaugeSnapshot.builder()
                         .name("lynse_index_state")
                         .help(
-                                "1 for the current index state; none: no graph is configured,"
-                                    + " building: exact search until the graph is ready, failed:"
-                                    + " exact search because the graph cannot be built");
+                                "1 for the current index state; none: no index is configured,"
+                                    + " building: exact search until the index is ready, failed:"
+                                    + " exact search because the index cannot be built");
         all.forEach(
                 (labels, stats) -> {
                     for (IndexState.Phase phase : IndexState.Phase.values()) {
@@ -138,7 +138,7 @@ public final class IndexMetrics implements MultiCollector {
                 GaugeSnapshot.builder()
                         .name("lynse_index_problem")
                         .help(
-                                "1 for the cause that stops an index from growing; heap: the graph"
+                                "1 for the cause that stops an index from growing; heap: the index"
                                     + " build would exceed the heap limit, disk: a merge could not"
                                     + " be written");
         all.forEach(

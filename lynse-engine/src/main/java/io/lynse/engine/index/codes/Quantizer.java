@@ -19,6 +19,8 @@ interface Quantizer {
     int codeBytes();
 
     /**
+     * Encodes one vector.
+     *
      * @param code receives {@link #codeBytes} bytes
      * @param decoded receives the vector that the code represents
      */
