@@ -536,10 +536,10 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns the memory of the quantized vectors and code indexes of all engines of the process.
+     * Returns the memory of the quantized vectors, code indexes and graphs of all engines of the process.
      */
     public long indexBytes() {
-        return resources.quantizedVectors.bytes() + resources.codeIndexes.bytes();
+        return resources.quantizedVectors.bytes() + resources.codeIndexes.bytes() + resources.graphBuilds.codeBytes();
     }
 
     /**

@@ -80,7 +80,10 @@ class CodeIndexIT {
     @ParameterizedTest
     @CsvSource({"IP, FLOAT32", "L2, FLOAT16", "COS, FLOAT32"})
     void everyModeFindsTheNearestRows(String metric, ElementType elements) {
-        CollectionId id = create(elements, generate(ROWS, this::clustered));
+        // The second segment is searched with the scores of the first as a threshold.
+        CollectionId id = create(elements, generate(ROWS / 2, this::clustered));
+        engine.engine().checkpoint();
+        engine.add(id, Ids.range(ROWS / 2, ROWS / 2), generate(ROWS / 2, this::clustered));
         for (String mode : DENSE_MODES) {
             assertThat(build(id, mode.formatted(metric)).linked()).isEqualTo(ROWS);
             assertThat(recall(id, this::clustered, TOP)).as(mode).isGreaterThanOrEqualTo(0.95);
@@ -166,9 +169,11 @@ class CodeIndexIT {
 
     @Test
     void packedBitsGiveTheResultsOfExactSearch() {
-        CollectionId id = create(ElementType.FLOAT32, generate(3_000, this::clustered));
+        CollectionId id = create(ElementType.FLOAT32, generate(2_100, this::clustered));
+        engine.engine().checkpoint();
+        engine.add(id, Ids.range(2_100, 2_100), generate(2_100, this::clustered));
         for (String metric : List.of("HAMMING", "JACCARD", "TANIMOTO", "DICE")) {
-            assertThat(build(id, "FLAT-" + metric + "-BINARY").linked()).isEqualTo(3_000);
+            assertThat(build(id, "FLAT-" + metric + "-BINARY").linked()).isEqualTo(4_200);
             assertThat(recall(id, this::clustered, TOP)).as(metric).isOne();
         }
         for (String mode : List.of("IVF-HAMMING", "IVF-JACCARD-BINARY")) {

@@ -1,5 +1,6 @@
 package io.lynse.engine.codeindex;
 
+import io.lynse.engine.index.codes.CodeQuery;
 import io.lynse.engine.index.codes.RowCodes;
 import io.lynse.engine.index.codes.SourceVectors;
 import io.lynse.engine.index.ivf.InvertedLists;
@@ -16,7 +17,7 @@ import java.io.IOException;
 public final class CodeIndex implements Accountable {
 
     /** Fewer rows are searched exactly, because that is as fast. */
-    public static final int ROWS_MIN = 2_048;
+    public static final int ROWS_MIN = 1_024;
 
     /** Preparing a query takes about as long as an exact scan of this many rows. */
     private static final int FIXED_COST = 2_048;
@@ -37,13 +38,11 @@ public final class CodeIndex implements Accountable {
     /**
      * Returns the rows that may be among the best k, in ascending order.
      *
-     * @param query a vector with a safe norm
      * @param vectors the vectors that the index was built from
      * @param accepted the rows that may be returned, or null for all
      */
     public int[] candidates(
-            float[] query,
-            int k,
+            CodeQuery query,
             int probes,
             VectorRows vectors,
             @Nullable AcceptRows accepted,
@@ -52,14 +51,14 @@ public final class CodeIndex implements Accountable {
         RowCodes.CodeScan scan =
                 codes.search(
                         query,
-                        Math.min(k, rows),
-                        new SourceVectors(rows, query.length, vectors::vector),
+                        
+                        new SourceVectors(rows, query.vector().length, vectors::vector),
                         accepted == null ? AcceptRows.ALL : accepted,
                         kernels);
         if (lists == null) {
             scan.scan(0, rows);
         } else {
-            lists.probe(query, k, probes, accepted, scan);
+            lists.probe(query.vector(), query.k(), probes, accepted, scan);
         }
         return scan.finish();
     }

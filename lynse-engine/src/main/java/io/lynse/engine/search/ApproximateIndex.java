@@ -22,8 +22,10 @@ public interface ApproximateIndex {
      * @param query a vector with finite components and the part's dimension
      * @param k the number of results, at least 1
      * @param beam the request's {@code nprobe}, or 0 for the index's own setting
+     * @param worstScore the worst score that can still enter the result, given the parts that were
+     *     already searched. The index may omit worse rows.
      */
-    int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam)
+    int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException;
 
     /**

@@ -1,5 +1,6 @@
 package io.lynse.engine.search;
 
+import io.lynse.engine.index.codes.CodeQuery;
 import io.lynse.engine.codeindex.CodeIndex;
 import io.lynse.engine.index.codes.VectorMath;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -26,13 +27,12 @@ record CodeCandidates(
         implements ApproximateIndex {
 
     @Override
-    public int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam)
+    public int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException {
         CodeIndex index = find(part);
         if (index == null || !VectorMath.isSafeNorm(VectorMath.norm(query))) return null;
         return index.candidates(
-                query,
-                k,
+                new CodeQuery(query, k, worstScore),
                 Math.max(probes, beam),
                 part.part().rows(),
                 part.bits() == null ? null : part,

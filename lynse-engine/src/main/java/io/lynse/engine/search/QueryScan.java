@@ -42,6 +42,10 @@ final class QueryScan {
         return query;
     }
 
+    float worstAcceptableScore() {
+        return top.worstAcceptableScore();
+    }
+
     int k() {
         return options.k();
     }

@@ -18,12 +18,14 @@ final class BestCandidates {
     private int[] rows = new int[64];
     private double[] scores = new double[64];
     private int size;
-    private double kthBest = Double.NEGATIVE_INFINITY;
+    private double kthBest;
 
     /**
+     * @param floor the k-th best score that is known from other rows, or negative infinity
      * @param tolerance an upper bound for the rounding error of the difference of two scores
      */
-    BestCandidates(int k, double tolerance) {
+    BestCandidates(int k, double floor, double tolerance) {
+ kthBest = floor;
         this.k = k;
         this.tolerance = tolerance;
         best = new LongHeap(k);
@@ -37,7 +39,9 @@ final class BestCandidates {
         rows[size] = row;
         scores[size++] = score;
         best.insertWithOverflow(NumericUtils.doubleToSortableLong(score));
-        if (best.size() == k) kthBest = NumericUtils.sortableLongToDouble(best.top());
+        if (best.size() == k) {
+ kthBest = Math.max(kthBest, NumericUtils.sortableLongToDouble(best.top()));
+}
     }
 
     double kthBest() {

@@ -48,10 +48,10 @@ final class BinaryCodes implements RowCodes {
 
     @Override
     public CodeScan search(
-            float[] query, int k, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
+            CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
         var bits = new long[words];
-        pack(query, bits, 0);
-        var best = new BestCandidates(k, TOLERANCE);
+        pack(query.vector(), bits, 0);
+        var best = new BestCandidates(Math.min(query.k(), source.size()), -query.worstScore(), TOLERANCE);
         var offered = new SparseFixedBitSet(source.size());
         return new CodeScan() {
             @Override

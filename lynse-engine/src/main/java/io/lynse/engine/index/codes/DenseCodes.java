@@ -56,7 +56,7 @@ final class DenseCodes implements RowCodes {
     private final RandomRotation rotation;
     private final Quantizer quantizer;
     private final byte[][] blocks;
-    private final float[][] factors;
+    private final float[] factors;
 
     /** The largest distance of a row from the mean. */
     private final double radius;
@@ -84,7 +84,7 @@ final class DenseCodes implements RowCodes {
         quantizer = quantizer(format, source, sample, checkCancelled);
         int blockCount = Math.ceilDiv(slots.size(), ROWS);
         blocks = new byte[blockCount][ROWS * quantizer.codeBytes()];
-        factors = new float[blockCount][ROWS * ScoreEstimator.FACTORS];
+        factors = new float[Math.multiplyExact(blockCount, ScoreEstimator.BLOCK_FACTORS)];
         double largest = 0;
         for (int block = 0; block < blockCount; block++) {
             checkCancelled.run();
@@ -106,9 +106,9 @@ final class DenseCodes implements RowCodes {
 
     @Override
     public CodeScan search(
-            float[] query, int k, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
+            CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
         var direction = new float[padded];
-        load(query, direction);
+        load(query.vector(), direction);
         double constant;
         double biasWeight;
         double magnitude;
@@ -139,9 +139,14 @@ final class DenseCodes implements RowCodes {
         return new DenseScan(
                 new DenseScan.CodeBlocks(blocks, factors, slots, source.size()),
                 new DenseScan.QueryEstimates(kernel, quantized.products(), estimator, constant),
-                reranker(query, source),
+                reranker(query.vector(), source),
                 accepted,
-                new BestCandidates(k, ROUNDING * magnitude));
+                new BestCandidates(Math.min(query.k(), source.size()), fromMetric(query.worstScore()), ROUNDING * magnitude));
+    }
+
+    /** Converts a score of the metric to the scale of {@link #reranker}. */
+    private double fromMetric(double score) {
+        return metric == Metric.IP ? score : metric == Metric.L2 ? score / -2 : 1 - score;
     }
 
     private DenseScan.Reranker reranker(float[] query, SourceVectors source) {
@@ -181,7 +186,6 @@ final class DenseCodes implements RowCodes {
         var decoded = new float[padded];
         var code = new byte[quantizer.codeBytes()];
         byte[] columns = blocks[block];
-        float[] rowFactors = factors[block];
         double largest = 0;
         for (int row = 0; row < Math.min(ROWS, slots.size() - block * ROWS); row++) {
             load(source.vector(slots.row(block * ROWS + row)), vector);
@@ -193,18 +197,19 @@ final class DenseCodes implements RowCodes {
             int position = BlockKernel.position(row);
             for (int i = 0; i < code.length; i++) columns[i * ROWS + position] = code[i];
 
-            rowFactors[ScoreEstimator.BIAS + row] =
+            int at = block * ScoreEstimator.BLOCK_FACTORS + row;
+            factors[at + ScoreEstimator.BIAS] =
                     (float) (metric == Metric.L2 ? -length * length / 2 : alongMean);
             double decodedLength = VectorMath.norm(decoded);
             double cosine = VectorMath.dot(vector, decoded) / (decodedLength * Math.sqrt(padded));
             if (cosine >= ALIGNMENT_MIN) {
                 double tangent = Math.sqrt(Math.max(0, 1 / (cosine * cosine) - 1));
-                rowFactors[row] = (float) (length / (cosine * decodedLength));
-                rowFactors[ScoreEstimator.ERROR + row] =
+                factors[at] = (float) (length / (cosine * decodedLength));
+                factors[at + ScoreEstimator.ERROR] =
                         (float) (length * tangent / Math.sqrt(padded - 1));
             } else {
                 // The estimate is 0, and the upper bound is the Cauchy-Schwarz inequality.
-                rowFactors[ScoreEstimator.ERROR + row] = (float) (length / DEVIATIONS);
+                factors[at + ScoreEstimator.ERROR] = (float) (length / DEVIATIONS);
             }
         }
         return largest;

@@ -25,7 +25,7 @@ final class DenseScan implements RowCodes.CodeScan {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared or modified.
-    record CodeBlocks(byte[][] codes, float[][] factors, RowCodes.SlotRows slots, int rows) {}
+    record CodeBlocks(byte[][] codes, float[] factors, RowCodes.SlotRows slots, int rows) {}
 
     /**
      * @param constant the part of the score that all rows share and the estimator omits
@@ -48,7 +48,7 @@ final class DenseScan implements RowCodes.CodeScan {
     private int deferred;
 
     /** The lowest useful score, without the constant. */
-    private float threshold = Float.NEGATIVE_INFINITY;
+    private float threshold;
 
     DenseScan(
             CodeBlocks blocks,
@@ -62,6 +62,7 @@ final class DenseScan implements RowCodes.CodeScan {
         this.accepted = accepted;
         this.best = best;
         reranked = new SparseFixedBitSet(blocks.rows);
+        threshold = (float) (best.threshold() - query.constant);
     }
 
     @Override
@@ -70,7 +71,7 @@ final class DenseScan implements RowCodes.CodeScan {
             int block = slot / ROWS;
             query.products.compute(blocks.codes[block], sums);
             long selected =
-                    query.kernel.select(query.estimator, sums, blocks.factors[block], threshold);
+                    query.kernel.select(query.estimator, sums, blocks.factors, block, threshold);
             selected &= -1L << (slot % ROWS);
             if (to - block * ROWS < ROWS) selected &= (1L << (to % ROWS)) - 1;
             if (selected != 0) consider(block, selected);
@@ -89,11 +90,11 @@ final class DenseScan implements RowCodes.CodeScan {
     }
 
     private void consider(int block, long selected) throws IOException {
-        float[] factors = blocks.factors[block];
+        float[] factors = blocks.factors;
         for (long rest = selected; rest != 0; rest &= rest - 1) {
             int row = Long.numberOfTrailingZeros(rest);
             int slot = block * ROWS + row;
-            if (query.estimator.estimate(sums, factors, row) >= threshold) {
+            if (query.estimator.estimate(sums, factors, block, row) >= threshold) {
                 rerank(slot);
                 continue;
             }
@@ -101,7 +102,7 @@ final class DenseScan implements RowCodes.CodeScan {
             deferredSlots = ArrayUtil.grow(deferredSlots, deferred + 1);
             deferredBounds = ArrayUtil.grow(deferredBounds, deferred + 1);
             deferredSlots[deferred] = slot;
-            deferredBounds[deferred++] = query.estimator.upperBound(sums, factors, row);
+            deferredBounds[deferred++] = query.estimator.upperBound(sums, factors, block, row);
         }
     }
 

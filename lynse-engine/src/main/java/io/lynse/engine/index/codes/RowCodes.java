@@ -66,12 +66,6 @@ public interface RowCodes extends Accountable {
                 : DenseCodes.buildBytes(format, dimension, slots);
     }
 
-    /**
-     * Starts a search.
-     *
-     * @param query a vector with a {@linkplain VectorMath#isSafeNorm safe norm}
-     * @param k at least 1
-     */
-    CodeScan search(
-            float[] query, int k, SourceVectors source, AcceptRows accepted, ScanKernels kernels);
+    /** Starts a search. */
+    CodeScan search(CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels);
 }

@@ -2,7 +2,8 @@ package io.lynse.engine.index.codes;
 
 /**
  * Converts the sums of a kernel to estimated scores for one query. A block has three factors per
- * row, stored as three runs of 64: the scale of the code, the bias, and the error.
+ * row, stored as three runs of 64: the scale of the code, the bias, and the error. The factors
+ * of all blocks share one array, so that the CPU prefetches them.
  *
  * @param step the value of one unit of a sum
  * @param base the value of the sum 0
@@ -10,15 +11,17 @@ package io.lynse.engine.index.codes;
 record ScoreEstimator(float step, float base, float biasWeight, float errorWeight) {
 
     static final int FACTORS = 3;
+    static final int BLOCK_FACTORS = FACTORS * BlockKernel.ROWS;
     static final int BIAS = BlockKernel.ROWS;
     static final int ERROR = 2 * BlockKernel.ROWS;
 
-    float estimate(float[] sums, float[] factors, int row) {
-        return (sums[row] * step + base) * factors[row] + factors[BIAS + row] * biasWeight;
+    float estimate(float[] sums, float[] factors, int block, int row) {
+        int at = block * BLOCK_FACTORS + row;
+        return (sums[row] * step + base) * factors[at] + factors[at + BIAS] * biasWeight;
     }
 
     /** Returns a value that the true score exceeds only rarely. */
-    float upperBound(float[] sums, float[] factors, int row) {
-        return estimate(sums, factors, row) + factors[ERROR + row] * errorWeight;
+    float upperBound(float[] sums, float[] factors, int block, int row) {
+        return estimate(sums, factors, block, row) + factors[block * BLOCK_FACTORS + ERROR + row] * errorWeight;
     }
 }

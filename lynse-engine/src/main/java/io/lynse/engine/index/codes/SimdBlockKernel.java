@@ -108,16 +108,17 @@ final class SimdBlockKernel implements BlockKernel {
     }
 
     @Override
-    public long select(ScoreEstimator estimator, float[] sums, float[] factors, float threshold) {
+    public long select(ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
         long selected = 0;
         for (int row = 0; row < ROWS; row += FLOATS.length()) {
-            FloatVector bias = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.BIAS + row);
-            FloatVector error = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.ERROR + row);
+            int at = block * ScoreEstimator.BLOCK_FACTORS + row;
+            FloatVector bias = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.BIAS + at);
+            FloatVector error = FloatVector.fromArray(FLOATS, factors, ScoreEstimator.ERROR + at);
             FloatVector upperBound =
                     FloatVector.fromArray(FLOATS, sums, row)
                             .mul(estimator.step())
                             .add(estimator.base())
-                            .mul(FloatVector.fromArray(FLOATS, factors, row))
+                            .mul(FloatVector.fromArray(FLOATS, factors, at))
                             .add(bias.mul(estimator.biasWeight()))
                             .add(error.mul(estimator.errorWeight()));
             selected |= upperBound.compare(GE, threshold).toLong() << row;

@@ -16,8 +16,8 @@ import java.util.Arrays;
  */
 final class Centroids {
 
-    private static final int ROUNDS = 8;
-    private static final int SAMPLE_ROWS_PER_CENTROID = 64;
+    private static final int ROUNDS = 6;
+    private static final int SAMPLE_ROWS_PER_CENTROID = 40;
     private static final int SAMPLE_BYTES_MAX = 32 << 20;
 
     private final boolean spherical;

@@ -40,7 +40,7 @@ class BlockKernelTest {
     void bothKernelsComputeTheSameProductsAndSelectTheSameRows() {
         int[] query = random.ints(40, -1_023, 1_024).toArray();
         byte[] block = block(query.length);
-        var factors = new float[ROWS * ScoreEstimator.FACTORS];
+        var factors = new float[2 * ScoreEstimator.BLOCK_FACTORS];
         for (int i = 0; i < factors.length; i++) factors[i] = random.nextFloat();
         var estimator = new ScoreEstimator(1e-5f, -1, 0.5f, 2);
 
@@ -48,8 +48,8 @@ class BlockKernelTest {
         simd.multiply(block, query, actual);
 
         assertThat(actual).isEqualTo(expected);
-        long selected = simd.select(estimator, actual, factors, 0.7f);
-        assertThat(selected).isEqualTo(scalar.select(estimator, expected, factors, 0.7f));
+        long selected = simd.select(estimator, actual, factors, 1, 0.7f);
+        assertThat(selected).isEqualTo(scalar.select(estimator, expected, factors, 1, 0.7f));
         assertThat(Long.bitCount(selected)).isBetween(1, ROWS - 1);
     }
 
