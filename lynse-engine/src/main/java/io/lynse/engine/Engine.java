@@ -525,6 +525,11 @@ public final class Engine implements AutoCloseable {
                 .thenCombine(dataset.codeIndexer.built(id), CodeIndexer::combine);
     }
 
+    /** Like {@link #indexBuilt}, but does not wait for a graph. */
+    public CompletableFuture<IndexState> codeIndexesBuilt(CollectionId id) {
+        return dataset().codeIndexer.built(id);
+    }
+
     /**
      * Returns statistics for the collection's index. Does not block.
      *
@@ -536,10 +541,13 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Returns the memory of the quantized vectors, code indexes and graphs of all engines of the process.
+     * Returns the memory of the quantized vectors, code indexes and graphs of all engines of the
+     * process.
      */
     public long indexBytes() {
-        return resources.quantizedVectors.bytes() + resources.codeIndexes.bytes() + resources.graphBuilds.codeBytes();
+        return resources.quantizedVectors.bytes()
+                + resources.codeIndexes.bytes()
+                + resources.graphBuilds.codeBytes();
     }
 
     /**

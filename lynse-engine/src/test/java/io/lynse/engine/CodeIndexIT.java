@@ -103,6 +103,7 @@ class CodeIndexIT {
     }
 
     @Test
+    @Tag("long")
     void dataFarFromTheOriginKeepsItsRecall() {
         Supplier<float[]> shifted =
                 () -> {
@@ -156,6 +157,7 @@ class CodeIndexIT {
     }
 
     @Test
+    @Tag("long")
     void vectorsBeyondTheRangeOfFloatProductsAreSearchedExactly() {
         CollectionId id = create(ElementType.FLOAT32, generate(2_500, this::clustered));
         build(id, "FLAT-COS-RABITQ");

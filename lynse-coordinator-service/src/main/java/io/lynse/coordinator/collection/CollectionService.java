@@ -276,7 +276,7 @@ public final class CollectionService {
                                 deadline));
         if (mode != null && (mode.approximate() || mode.usesCodes())) {
             groups.allOrThrow(
-                    changed.table().groups(), group -> awaitIndex(group, changed, deadline));
+                    changed.table().groups(), group -> awaitIndex(group, changed, true, deadline));
         }
     }
 
@@ -305,7 +305,8 @@ public final class CollectionService {
                 deadline);
         if (mode.usesCodes()) {
             groups.allOrThrow(
-                    collection.table().groups(), group -> awaitIndex(group, collection, deadline));
+                    collection.table().groups(),
+                    group -> awaitIndex(group, collection, false, deadline));
         }
     }
 
@@ -343,7 +344,12 @@ public final class CollectionService {
         }
     }
 
-    private boolean awaitIndex(ShardGroupId group, CollectionImage collection, Deadline deadline) {
+    /**
+     * @param main whether the caller set the index of the main vectors. Only that index can be
+     *     reported as failed.
+     */
+    private boolean awaitIndex(
+            ShardGroupId group, CollectionImage collection, boolean main, Deadline deadline) {
         while (true) {
             IndexProgress progress =
                     groups.onPrimary(
@@ -359,7 +365,7 @@ public final class CollectionService {
                                                                 - RESPONSE_MARGIN.toNanos()));
                                 return node.awaitIndex(fence, collection.id(), wait, attempt);
                             });
-            if (progress.failed()) {
+            if (main && progress.failed()) {
                 throw new LynseException(
                         new LynseError.Conflict(
                                 "shard group "

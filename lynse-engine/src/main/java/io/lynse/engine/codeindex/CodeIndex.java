@@ -51,7 +51,6 @@ public final class CodeIndex implements Accountable {
         RowCodes.CodeScan scan =
                 codes.search(
                         query,
-                        
                         new SourceVectors(rows, query.vector().length, vectors::vector),
                         accepted == null ? AcceptRows.ALL : accepted,
                         kernels);

@@ -33,9 +33,14 @@ public record CodeIndexKey(
         int dimension = part.rows().vector(0).length;
         var source = new SourceVectors(part.size(), dimension, part.rows()::vector);
         Runnable checkCancelled = () -> memory.reserve(0);
-        // Reserve the minimum first, so that an index that cannot fit costs no training.
-        long unreplicated = RowCodes.buildBytes(format, dimension, source.size());
-        memory.reserve(unreplicated + (long) Float.BYTES * source.size());
+        // Reserve the maximum first, so that an index that cannot fit costs no training.
+        long slotsMax = source.size() * (lists == null ? 1L : 1L + lists.replicas());
+        memory.reserve(
+                RowCodes.buildBytes(format, dimension, slotsMax)
+                        + (lists == null
+                                ? 0
+                                : InvertedLists.buildBytes(lists, source.size(), dimension))
+                        + (long) Float.BYTES * source.size());
         var norms = new float[source.size()];
         for (int row = 0; row < norms.length; row++) {
             double norm = VectorMath.norm(source.vector(row));
@@ -45,10 +50,8 @@ public record CodeIndexKey(
         InvertedLists inverted = null;
         var slots = new RowCodes.SlotRows(source.size(), null);
         if (lists != null) {
-            memory.reserve(InvertedLists.buildBytes(lists, source.size(), dimension));
             inverted = new InvertedLists(lists, metric, source, norms, checkCancelled);
             slots = inverted.slots();
-            memory.reserve(RowCodes.buildBytes(format, dimension, slots.size()) - unreplicated);
         }
         return new CodeIndex(
                 RowCodes.build(format, metric, source, slots, checkCancelled),

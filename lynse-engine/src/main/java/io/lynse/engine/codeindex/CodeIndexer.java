@@ -71,9 +71,9 @@ public final class CodeIndexer implements AutoCloseable {
         this.tasks = tasks;
     }
 
-    /** Returns the default budget of the cache, which is a quarter of the heap. */
+    /** Returns the default budget of the cache, which is an eighth of the heap. */
     public static long defaultBytesMax() {
-        return Runtime.getRuntime().maxMemory() / 4;
+        return Runtime.getRuntime().maxMemory() / 8;
     }
 
     /**
@@ -224,7 +224,7 @@ public final class CodeIndexer implements AutoCloseable {
                                 IndexState.Cause.HEAP,
                                 "the index of "
                                         + coverage.refused
-                                        + " rows does not fit in the "
+                                        + " rows failed (see the log) or does not fit in the "
                                         + (cache.bytesMax() >> 20)
                                         + " MiB that quantized, IVF and SPANN indexes share;"
                                         + " increase the heap, or choose a mode with smaller"

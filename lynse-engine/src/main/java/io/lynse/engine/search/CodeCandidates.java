@@ -1,7 +1,7 @@
 package io.lynse.engine.search;
 
-import io.lynse.engine.index.codes.CodeQuery;
 import io.lynse.engine.codeindex.CodeIndex;
+import io.lynse.engine.index.codes.CodeQuery;
 import io.lynse.engine.index.codes.VectorMath;
 import io.lynse.engine.index.kernels.ScanKernels;
 import io.lynse.engine.memtable.VectorPart;
@@ -27,7 +27,8 @@ record CodeCandidates(
         implements ApproximateIndex {
 
     @Override
-    public int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam, float worstScore)
+    public int @Nullable [] candidates(
+            SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException {
         CodeIndex index = find(part);
         if (index == null || !VectorMath.isSafeNorm(VectorMath.norm(query))) return null;

@@ -123,7 +123,13 @@ final class ExactSearch {
             Query.Options options)
             throws IOException {
         if (index == null) return false;
-        int[] candidates = index.candidates(part, scan.query(), options.k(), options.beam(), scan.worstAcceptableScore());
+        int[] candidates =
+                index.candidates(
+                        part,
+                        scan.query(),
+                        options.k(),
+                        options.beam(),
+                        scan.worstAcceptableScore());
         if (candidates == null) return false;
         VectorRows rows = part.part().rows();
         scoreCandidates(candidates, part, rows, metric, scan);

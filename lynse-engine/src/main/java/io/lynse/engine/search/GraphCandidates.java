@@ -17,7 +17,8 @@ record GraphCandidates(HnswIndex index) implements ApproximateIndex {
     private static final int ROWS_PER_VISIT = 15;
 
     @Override
-    public int @Nullable [] candidates(SearchedPart part, float[] query, int k, int beam, float worstScore)
+    public int @Nullable [] candidates(
+            SearchedPart part, float[] query, int k, int beam, float worstScore)
             throws IOException {
         int width = width(part, k, beam);
         if (!usesGraph(part, width)) return null;

@@ -79,7 +79,8 @@ final class EngineVectorFields implements VectorFieldOperations {
                 true,
                 deadline);
         if (mode.usesCodes()
-                && IndexBuildWaiter.await(engine.indexBuilt(collection), deadline).isEmpty()) {
+                && IndexBuildWaiter.await(engine.codeIndexesBuilt(collection), deadline)
+                        .isEmpty()) {
             throw new LynseException(
                     new LynseError.OutcomeUnknown(
                             "the index of vector field '"

@@ -25,7 +25,7 @@ final class BestCandidates {
      * @param tolerance an upper bound for the rounding error of the difference of two scores
      */
     BestCandidates(int k, double floor, double tolerance) {
- kthBest = floor;
+        kthBest = floor;
         this.k = k;
         this.tolerance = tolerance;
         best = new LongHeap(k);
@@ -40,8 +40,8 @@ final class BestCandidates {
         scores[size++] = score;
         best.insertWithOverflow(NumericUtils.doubleToSortableLong(score));
         if (best.size() == k) {
- kthBest = Math.max(kthBest, NumericUtils.sortableLongToDouble(best.top()));
-}
+            kthBest = Math.max(kthBest, NumericUtils.sortableLongToDouble(best.top()));
+        }
     }
 
     double kthBest() {

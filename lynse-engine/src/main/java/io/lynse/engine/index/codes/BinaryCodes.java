@@ -51,7 +51,9 @@ final class BinaryCodes implements RowCodes {
             CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels) {
         var bits = new long[words];
         pack(query.vector(), bits, 0);
-        var best = new BestCandidates(Math.min(query.k(), source.size()), -query.worstScore(), TOLERANCE);
+        var best =
+                new BestCandidates(
+                        Math.min(query.k(), source.size()), -query.worstScore(), TOLERANCE);
         var offered = new SparseFixedBitSet(source.size());
         return new CodeScan() {
             @Override

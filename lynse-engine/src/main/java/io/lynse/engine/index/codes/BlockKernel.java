@@ -40,5 +40,6 @@ interface BlockKernel {
     /**
      * Returns one bit for each row whose {@link ScoreEstimator#upperBound} reaches the threshold.
      */
-    long select(ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold);
+    long select(
+            ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold);
 }

@@ -141,7 +141,10 @@ final class DenseCodes implements RowCodes {
                 new DenseScan.QueryEstimates(kernel, quantized.products(), estimator, constant),
                 reranker(query.vector(), source),
                 accepted,
-                new BestCandidates(Math.min(query.k(), source.size()), fromMetric(query.worstScore()), ROUNDING * magnitude));
+                new BestCandidates(
+                        Math.min(query.k(), source.size()),
+                        fromMetric(query.worstScore()),
+                        ROUNDING * magnitude));
     }
 
     /** Converts a score of the metric to the scale of {@link #reranker}. */

@@ -67,5 +67,6 @@ public interface RowCodes extends Accountable {
     }
 
     /** Starts a search. */
-    CodeScan search(CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels);
+    CodeScan search(
+            CodeQuery query, SourceVectors source, AcceptRows accepted, ScanKernels kernels);
 }

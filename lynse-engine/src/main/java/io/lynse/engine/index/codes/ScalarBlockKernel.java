@@ -28,7 +28,8 @@ final class ScalarBlockKernel implements BlockKernel {
     }
 
     @Override
-    public long select(ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
+    public long select(
+            ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
         long selected = 0;
         for (int row = 0; row < ROWS; row++) {
             if (estimator.upperBound(sums, factors, block, row) >= threshold) selected |= 1L << row;

@@ -2,8 +2,8 @@ package io.lynse.engine.index.codes;
 
 /**
  * Converts the sums of a kernel to estimated scores for one query. A block has three factors per
- * row, stored as three runs of 64: the scale of the code, the bias, and the error. The factors
- * of all blocks share one array, so that the CPU prefetches them.
+ * row, stored as three runs of 64: the scale of the code, the bias, and the error. The factors of
+ * all blocks share one array, so that the CPU prefetches them.
  *
  * @param step the value of one unit of a sum
  * @param base the value of the sum 0
@@ -22,6 +22,7 @@ record ScoreEstimator(float step, float base, float biasWeight, float errorWeigh
 
     /** Returns a value that the true score exceeds only rarely. */
     float upperBound(float[] sums, float[] factors, int block, int row) {
-        return estimate(sums, factors, block, row) + factors[block * BLOCK_FACTORS + ERROR + row] * errorWeight;
+        return estimate(sums, factors, block, row)
+                + factors[block * BLOCK_FACTORS + ERROR + row] * errorWeight;
     }
 }

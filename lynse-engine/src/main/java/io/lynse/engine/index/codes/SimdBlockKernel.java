@@ -108,7 +108,8 @@ final class SimdBlockKernel implements BlockKernel {
     }
 
     @Override
-    public long select(ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
+    public long select(
+            ScoreEstimator estimator, float[] sums, float[] factors, int block, float threshold) {
         long selected = 0;
         for (int row = 0; row < ROWS; row += FLOATS.length()) {
             int at = block * ScoreEstimator.BLOCK_FACTORS + row;
