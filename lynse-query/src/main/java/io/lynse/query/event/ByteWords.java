@@ -13,6 +13,7 @@ public final class ByteWords {
     public static final long HIGH_BITS = 0x8080808080808080L;
 
     private static final long EACH_BYTE = 0x0101010101010101L;
+    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
     private static final VarHandle WORDS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -45,6 +46,19 @@ public final class ByteWords {
                 (get(left, leftOffset) ^ get(right, rightOffset))
                         | (get(left, leftOffset + tail) ^ get(right, rightOffset + tail));
         return Long.numberOfTrailingZeros(difference) >= Math.min(length, Long.BYTES) * Byte.SIZE;
+    }
+
+    /** Returns a hash that ignores the case of ASCII letters. It is never stored or sent. */
+    public static int caselessHash(byte[] bytes, int offset, int length) {
+        long hash = length;
+        int end = offset + length;
+        int at = offset;
+        for (; at <= end - Long.BYTES; at += Long.BYTES)
+            hash =
+                    (Long.rotateLeft(hash, Integer.SIZE) ^ (get(bytes, at) | (0x20 * EACH_BYTE)))
+                            * MULTIPLIER;
+        for (; at < end; at++) hash = (hash + (bytes[at] | 0x20)) * MULTIPLIER;
+        return Long.hashCode(hash);
     }
 
     public static long markEqual(long word, int asciiCharacter) {

@@ -1,6 +1,9 @@
 package io.lynse.query.event;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Objects;
 
 /**
@@ -21,13 +24,23 @@ public final class EventBatch {
     static final int IN_RAW = 4;
     static final int TAG_BITS = 3;
 
+    private static final int EVENT_BYTES_MIN = Long.BYTES + 2;
+
     private final byte[] bytes;
     private final String[] names;
     private final int count;
-    private final int eventsOffset;
+
+    /** The start of each event, followed by the length of the batch. */
+    private final int[] eventOffsets;
+
     private long rawBytes;
     private long minTimeNanos = Long.MAX_VALUE;
     private long maxTimeNanos = Long.MIN_VALUE;
+
+    private volatile @Nullable ValueHashes recentHashes;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record ValueHashes(String field, int[] hashes) {}
 
     private EventBatch(byte[] bytes) {
         this.bytes = bytes;
@@ -38,8 +51,10 @@ public final class EventBatch {
             names[i] = new String(bytes, in.skip(length), length, StandardCharsets.UTF_8);
         }
         count = in.length();
-        eventsOffset = in.position;
-        for (int event = 0; event < count; event++) in.verifyEvent();
+        Objects.checkIndex(count, bytes.length / EVENT_BYTES_MIN + 1);
+        eventOffsets = new int[count + 1];
+        eventOffsets[0] = in.position;
+        for (int event = 0; event < count; event++) eventOffsets[event + 1] = in.verifyEvent();
         if (in.position != bytes.length) throw malformed("bytes follow the last event");
     }
 
@@ -69,6 +84,11 @@ public final class EventBatch {
         return bytes.length;
     }
 
+    /** Returns the heap that the offsets of the events and {@link #valueHashes} can take. */
+    public long indexBytes() {
+        return 2L * Integer.BYTES * count;
+    }
+
     /** Returns the number of distinct field names, which the batch keeps as strings. */
     public int fieldNameCount() {
         return names.length;
@@ -88,7 +108,78 @@ public final class EventBatch {
     }
 
     public Reader reader() {
-        return new Reader(eventsOffset);
+        return reader(0);
+    }
+
+    /** Returns a reader that starts at the event with this index. */
+    public Reader reader(int firstEvent) {
+        var reader = new Reader(eventOffsets[firstEvent]);
+        reader.read = firstEvent;
+        return reader;
+    }
+
+    /** Returns the start of an event in {@link #bytes}. The index may be {@link #count}. */
+    public int offsetOf(int event) {
+        return eventOffsets[event];
+    }
+
+    /** Returns the index of the event that contains a position of {@link #bytes}. */
+    public int eventAt(int offset) {
+        int found = Arrays.binarySearch(eventOffsets, offset);
+        return found >= 0 ? found : -found - 2;
+    }
+
+    public long timeNanos(int event) {
+        return ByteWords.get(bytes, eventOffsets[event]);
+    }
+
+    /** Fills {@code into} with the raw line of an event, without its time and its fields. */
+    public LogEvent readRaw(int event, LogEvent into) {
+        var in = new Reader(eventOffsets[event] + Long.BYTES);
+        int length = in.varint();
+        return into.reset(bytes, in.position, length);
+    }
+
+    /** Receives the value of a field. Its text is a slice of {@link #bytes}. */
+    public interface StoredValueConsumer {
+        void accept(int event, FieldType type, int offset, int length);
+    }
+
+    /** Passes the value of each event that has the field to the consumer. */
+    public void forEachValue(String field, StoredValueConsumer consumer) {
+        int nameIndex = Arrays.asList(names).indexOf(field);
+        for (int event = 0; nameIndex >= 0 && event < count; event++)
+            findValue(event, nameIndex, consumer);
+    }
+
+    private void findValue(int event, int nameIndex, StoredValueConsumer consumer) {
+        var in = new Reader(eventOffsets[event] + Long.BYTES);
+        int rawOffset = in.skip(in.varint());
+        for (int fields = in.varint(); fields > 0; fields--) {
+            int tag = in.varint();
+            int length = in.varint();
+            int offset = (tag & IN_RAW) == 0 ? in.skip(length) : rawOffset + in.varint();
+            if (tag >>> TAG_BITS != nameIndex) continue;
+            consumer.accept(event, FieldType.of(tag & (IN_RAW - 1)), offset, length);
+            return;
+        }
+    }
+
+    /**
+     * Returns the {@link ByteWords#caselessHash} of each event's value of a field, or 0 if the
+     * event lacks the field. The batch keeps the array of the last field, because lookups by id
+     * repeat. The caller must not modify the array.
+     */
+    public int[] valueHashes(String field) {
+        ValueHashes recent = recentHashes;
+        if (recent != null && recent.field.equals(field)) return recent.hashes;
+        var hashes = new int[count];
+        forEachValue(
+                field,
+                (event, _, offset, length) ->
+                        hashes[event] = ByteWords.caselessHash(bytes, offset, length));
+        recentHashes = new ValueHashes(field, hashes);
+        return hashes;
     }
 
     /** Reads the events in order. Not thread-safe. */
@@ -126,8 +217,8 @@ public final class EventBatch {
             return true;
         }
 
-        /** Checks the next event as {@link #next} does, and adds it to the batch's totals. */
-        private void verifyEvent() {
+        /** Checks the next event, adds it to the batch's totals, and returns its end. */
+        private int verifyEvent() {
             long time = time();
             minTimeNanos = Math.min(minTimeNanos, time);
             maxTimeNanos = Math.max(maxTimeNanos, time);
@@ -141,6 +232,7 @@ public final class EventBatch {
                 if ((tag & IN_RAW) == 0) skip(length);
                 else Objects.checkFromIndexSize(varint(), length, rawLength);
             }
+            return position;
         }
 
         private long time() {

@@ -1,5 +1,6 @@
 package io.lynse.query.source;
 
+import io.lynse.query.event.ByteWords;
 import io.lynse.query.event.EventBatch;
 import io.lynse.query.event.FieldType;
 import io.lynse.query.event.LogEvent;
@@ -15,103 +16,58 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Reads a {@link BatchChunk}. On first use, one pass over the batches records the position of every
- * raw line and field. A search for a text that no batch contains does not need that pass.
- */
+/** Reads a {@link BatchChunk} from the encoded batches, and decodes only what a query uses. */
 final class BatchChunkReader implements ChunkReader {
-    /** Each search passes over all bytes, so for more texts it is cheaper to read the column. */
-    private static final int SEARCHED_TEXTS_MAX = 4;
-
     private final List<BatchChunk.Numbered> batches;
     private final int size;
-    private long[] times = {};
-    private long[] sequences = {};
-    private byte[][] bytes = {};
-    private int[] rawOffsets = {};
-    private int[] rawLengths = {};
 
-    /**
-     * The fields of row r are the entries from {@code firstField[r]} to before {@code firstField[r
-     * + 1]} of the arrays below.
-     */
-    private int[] firstField = {};
+    /** The row of the first event of each batch. */
+    private final int[] firstRows;
 
-    private String[] names = new String[64];
-    private FieldType[] types = new FieldType[64];
-    private int[] offsets = new int[64];
-    private int[] lengths = new int[64];
+    private final LogEvent event = new LogEvent();
     private final Map<String, @Nullable FieldColumn> columns = new HashMap<>();
+    private long @Nullable [] times;
 
     BatchChunkReader(List<BatchChunk.Numbered> batches, int size) {
         this.batches = batches;
         this.size = size;
+        firstRows = new int[batches.size()];
+        for (int i = 1; i < firstRows.length; i++)
+            firstRows[i] = firstRows[i - 1] + batch(i - 1).count();
     }
 
-    private void ensureIndexed() {
-        if (times.length == 0) index();
+    private EventBatch batch(int index) {
+        return batches.get(index).batch();
     }
 
-    private void index() {
-        times = new long[size];
-        sequences = new long[size];
-        bytes = new byte[size][];
-        rawOffsets = new int[size];
-        rawLengths = new int[size];
-        firstField = new int[size + 1];
-        var event = new LogEvent();
-        int row = 0;
-        for (BatchChunk.Numbered each : batches) {
-            long sequence = each.firstSequence();
-            for (EventBatch.Reader in = each.batch().reader(); in.next(event); row++) {
-                times[row] = event.timeNanos();
-                sequences[row] = sequence++;
-                bytes[row] = event.rawBytes();
-                rawOffsets[row] = event.rawOffset();
-                rawLengths[row] = event.rawLength();
-                firstField[row + 1] = addFields(event, firstField[row]);
-            }
-        }
-    }
-
-    private int addFields(LogEvent event, int first) {
-        int end = first + event.fieldCount();
-        if (end > names.length) {
-            names = Arrays.copyOf(names, 2 * end);
-            types = Arrays.copyOf(types, 2 * end);
-            offsets = Arrays.copyOf(offsets, 2 * end);
-            lengths = Arrays.copyOf(lengths, 2 * end);
-        }
-        for (int i = first; i < end; i++) {
-            LogEvent.Field field = event.field(i - first);
-            names[i] = field.name();
-            types[i] = field.type();
-            offsets[i] = field.offset();
-            lengths[i] = field.length();
-        }
-        return end;
+    private int batchOfRow(int row) {
+        int found = Arrays.binarySearch(firstRows, row);
+        return found >= 0 ? found : -found - 2;
     }
 
     @Override
     public long[] timesNanos() {
-        ensureIndexed();
+        if (times == null) {
+            times = new long[size];
+            for (int index = 0; index < firstRows.length; index++) {
+                EventBatch batch = batch(index);
+                for (int i = 0; i < batch.count(); i++)
+                    times[firstRows[index] + i] = batch.timeNanos(i);
+            }
+        }
         return times;
     }
 
     @Override
     public long sequence(int row) {
-        ensureIndexed();
-        return sequences[row];
+        int index = batchOfRow(row);
+        return batches.get(index).firstSequence() + (row - firstRows[index]);
     }
 
     @Override
     public String raw(int row) {
-        ensureIndexed();
-        return new String(bytes[row], rawOffsets[row], rawLengths[row], StandardCharsets.UTF_8);
-    }
-
-    private Object value(int row, int field) {
-        return types[field].decode(bytes[row], offsets[field], lengths[field]);
+        int index = batchOfRow(row);
+        return batch(index).readRaw(row - firstRows[index], event).raw();
     }
 
     @Override
@@ -121,18 +77,22 @@ final class BatchChunkReader implements ChunkReader {
     }
 
     private @Nullable FieldColumn readColumn(String name) {
-        ensureIndexed();
-        var codes = new int[times.length];
+        var codes = new int[size];
         var values = new ArrayList<Object>();
         var codeOfValue = new HashMap<Object, Integer>();
-        for (int row = 0; row < codes.length; row++) {
-            for (int field = firstField[row]; field < firstField[row + 1]; field++) {
-                if (!names[field].equals(name)) continue;
-                Object value = value(row, field);
-                codes[row] = codeOfValue.computeIfAbsent(value, _ -> values.size() + 1);
-                if (codes[row] > values.size()) values.add(value);
-                break;
-            }
+        for (int index = 0; index < firstRows.length; index++) {
+            int firstRow = firstRows[index];
+            byte[] bytes = batch(index).bytes();
+            batch(index)
+                    .forEachValue(
+                            name,
+                            (at, type, offset, length) -> {
+                                Object value = type.decode(bytes, offset, length);
+                                int code =
+                                        codeOfValue.computeIfAbsent(value, _ -> values.size() + 1);
+                                if (code > values.size()) values.add(value);
+                                codes[firstRow + at] = code;
+                            });
         }
         if (values.isEmpty()) return null;
         return new FieldColumn() {
@@ -160,20 +120,25 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public Map<String, Object> fields(int row) {
-        ensureIndexed();
+        int index = batchOfRow(row);
+        batch(index).reader(row - firstRows[index]).next(event);
         var fields = new LinkedHashMap<String, Object>();
-        for (int field = firstField[row]; field < firstField[row + 1]; field++)
-            fields.put(names[field], value(row, field));
+        for (int i = 0; i < event.fieldCount(); i++)
+            fields.put(event.field(i).name(), event.field(i).value());
         return fields;
     }
 
     @Override
     public List<FieldSummary> fieldSummaries() {
-        ensureIndexed();
         record Key(String name, FieldType type) {}
         var counts = new LinkedHashMap<Key, Long>();
-        for (int field = 0; field < firstField[times.length]; field++)
-            counts.merge(new Key(names[field], types[field]), 1L, Long::sum);
+        for (BatchChunk.Numbered each : batches) {
+            for (EventBatch.Reader in = each.batch().reader(); in.next(event); ) {
+                for (int i = 0; i < event.fieldCount(); i++)
+                    counts.merge(
+                            new Key(event.field(i).name(), event.field(i).type()), 1L, Long::sum);
+            }
+        }
         var summaries = new ArrayList<FieldSummary>();
         counts.forEach((key, count) -> summaries.add(new FieldSummary(key.name, key.type, count)));
         return summaries;
@@ -181,38 +146,62 @@ final class BatchChunkReader implements ChunkReader {
 
     @Override
     public boolean mayHaveValue(String field, String asciiText) {
-        byte[] text = asciiText.getBytes(StandardCharsets.UTF_8);
-        AsciiSearch.toLowerCase(text);
-        return text.length == 0 || occursInBatches(text);
-    }
-
-    /** A batch has the text of each raw line and each value in one piece. */
-    private boolean occursInBatches(byte[] text) {
-        for (BatchChunk.Numbered each : batches) {
-            byte[] encoded = each.batch().bytes();
-            if (AsciiSearch.indexOf(encoded, 0, encoded.length, text) >= 0) return true;
-        }
-        return false;
+        return !rowsPossiblyEqual(field, List.of(asciiText)).isEmpty();
     }
 
     @Override
     public void retainPossiblyEqual(String field, List<String> asciiTexts, BitSet rows) {
-        if (asciiTexts.size() <= SEARCHED_TEXTS_MAX)
-            ChunkReader.super.retainPossiblyEqual(field, asciiTexts, rows);
+        rows.and(rowsPossiblyEqual(field, asciiTexts));
+    }
+
+    private BitSet rowsPossiblyEqual(String field, List<String> asciiTexts) {
+        var wanted = new int[asciiTexts.size()];
+        for (int i = 0; i < wanted.length; i++) {
+            byte[] text = asciiTexts.get(i).getBytes(StandardCharsets.UTF_8);
+            wanted[i] = ByteWords.caselessHash(text, 0, text.length);
+        }
+        Arrays.sort(wanted);
+        var rows = new BitSet();
+        for (int index = 0; index < firstRows.length; index++) {
+            int[] hashes = batch(index).valueHashes(field);
+            for (int i = 0; i < hashes.length; i++) {
+                if (wanted.length == 1
+                        ? hashes[i] == wanted[0]
+                        : Arrays.binarySearch(wanted, hashes[i]) >= 0)
+                    rows.set(firstRows[index] + i);
+            }
+        }
+        return rows;
     }
 
     @Override
     public void retainContaining(String asciiText, BitSet rows) {
         byte[] text = asciiText.getBytes(StandardCharsets.US_ASCII);
-        if (!occursInBatches(text)) {
-            rows.clear();
-            return;
+        for (int from = rows.nextSetBit(0); from >= 0; ) {
+            int index = batchOfRow(from);
+            int to = Math.min(rows.nextClearBit(from), firstRows[index] + batch(index).count());
+            rows.clear(from, to);
+            setContaining(text, index, from, to, rows);
+            from = rows.nextSetBit(to);
         }
-        ensureIndexed();
-        for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
-            if (AsciiSearch.indexOf(
-                            bytes[row], rawOffsets[row], rawOffsets[row] + rawLengths[row], text)
-                    < 0) rows.clear(row);
+    }
+
+    /**
+     * Searches consecutive rows of one batch in one pass. A match can also lie outside a raw line,
+     * so the line of each match is searched again.
+     */
+    private void setContaining(byte[] text, int index, int fromRow, int toRow, BitSet rows) {
+        EventBatch batch = batch(index);
+        byte[] bytes = batch.bytes();
+        int end = batch.offsetOf(toRow - firstRows[index]);
+        int start = batch.offsetOf(fromRow - firstRows[index]);
+        for (int match; (match = AsciiSearch.indexOf(bytes, start, end, text)) >= 0; ) {
+            int at = batch.eventAt(match);
+            batch.readRaw(at, event);
+            int rawEnd = event.rawOffset() + event.rawLength();
+            if (AsciiSearch.indexOf(bytes, Math.max(match, event.rawOffset()), rawEnd, text) >= 0)
+                rows.set(firstRows[index] + at);
+            start = batch.offsetOf(at + 1);
         }
     }
 }

@@ -19,7 +19,7 @@ public final class EventBuffer {
 
     private static final int CHUNK_EVENTS = 4096;
 
-    /** The reader of a chunk indexes every field, so its memory grows with the chunk's size. */
+    /** A reader decodes whole columns, so its memory grows with the chunk's size. */
     private static final int CHUNK_HEAP_BYTES = 2 << 20;
 
     // Approximate heap sizes of a batch besides its bytes, and of a decoded field name.
@@ -55,7 +55,8 @@ public final class EventBuffer {
     private static long heapBytesOf(EventBatch batch) {
         return BATCH_OVERHEAD_BYTES
                 + (long) FIELD_NAME_BYTES * batch.fieldNameCount()
-                + batch.encodedBytes();
+                + batch.encodedBytes()
+                + batch.indexBytes();
     }
 
     EventBuffer with(BatchChunk.Numbered batch) {
