@@ -547,7 +547,7 @@ public final class Engine implements AutoCloseable {
     public long indexBytes() {
         return resources.quantizedVectors.bytes()
                 + resources.codeIndexes.bytes()
-                + resources.graphBuilds.codeBytes();
+                + resources.graphBuilds.loadedBytes();
     }
 
     /**

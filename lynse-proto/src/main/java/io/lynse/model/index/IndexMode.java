@@ -98,12 +98,11 @@ public record IndexMode(String text, Family family, Metric metric) {
     }
 
     /**
-     * Returns whether searches use a graph over the full-precision vectors once it is built. That
-     * is the case for HNSW with IP, L2 or cosine.
+     * Returns whether searches use a graph once it is built. That is the case for HNSW and DiskANN
+     * with IP, L2 or cosine, whatever the quantization suffix.
      */
     public boolean usesGraph() {
-        return family == Family.HNSW
-                && !text.toUpperCase(Locale.ROOT).endsWith("-SQ8")
+        return (family == Family.HNSW || family == Family.DISKANN)
                 && switch (metric) {
                     case IP, L2, COSINE -> true;
                     default -> false;

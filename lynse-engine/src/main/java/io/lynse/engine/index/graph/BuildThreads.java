@@ -40,7 +40,6 @@ final class BuildThreads implements AutoCloseable {
                         Math.max(1, linkers.size() - 1),
                         Thread.ofPlatform()
                                 .daemon()
-                                .priority(Thread.MIN_PRIORITY)
                                 .name("lynse-graph-build-", 0)
                                 .factory());
     }

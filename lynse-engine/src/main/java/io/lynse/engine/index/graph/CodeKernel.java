@@ -23,6 +23,9 @@ import java.nio.ByteOrder;
  * of a step, for which {@link GraphCodes} compensates when it rounds. A component thus costs one
  * shift, one conversion and one multiply-add. The Vector API has no multiply-add for bytes, so
  * integer arithmetic would cost as much, and it would also have to quantize the query.
+ *
+ * <p>The loops call no methods of their own. If C2 did not inline such a call, it would box every
+ * vector.
  */
 final class CodeKernel {
 
@@ -31,6 +34,9 @@ final class CodeKernel {
     private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, SHAPE);
     private static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, SHAPE);
     private static final ByteOrder ORDER = ByteOrder.nativeOrder();
+
+    /** Without the instruction, the JDK emulates FMA lane by lane. */
+    private static final boolean FUSED = Constants.HAS_FAST_VECTOR_FMA;
 
     /** The number of words in a row must be a multiple of this. */
     static final int LANES = INTS.length();
@@ -50,10 +56,18 @@ final class CodeKernel {
         FloatVector d = a;
         for (int i = 0; i < words; i += LANES) {
             IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + 4L * i, ORDER);
-            a = multiplyAdd(word, query, i, a);
-            b = multiplyAdd(word.lanewise(LSHL, 8), query, words + i, b);
-            c = multiplyAdd(word.lanewise(LSHL, 16), query, 2 * words + i, c);
-            d = multiplyAdd(word.lanewise(LSHL, 24), query, 3 * words + i, d);
+            var first = (FloatVector) word.convertShape(I2F, FLOATS, 0);
+            var second = (FloatVector) word.lanewise(LSHL, 8).convertShape(I2F, FLOATS, 0);
+            var third = (FloatVector) word.lanewise(LSHL, 16).convertShape(I2F, FLOATS, 0);
+            var fourth = (FloatVector) word.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0);
+            FloatVector w = FloatVector.fromArray(FLOATS, query, i);
+            FloatVector x = FloatVector.fromArray(FLOATS, query, words + i);
+            FloatVector y = FloatVector.fromArray(FLOATS, query, 2 * words + i);
+            FloatVector z = FloatVector.fromArray(FLOATS, query, 3 * words + i);
+            a = FUSED ? first.fma(w, a) : first.mul(w).add(a);
+            b = FUSED ? second.fma(x, b) : second.mul(x).add(b);
+            c = FUSED ? third.fma(y, c) : third.mul(y).add(c);
+            d = FUSED ? fourth.fma(z, d) : fourth.mul(z).add(d);
         }
         return a.add(b).add(c.add(d)).reduceLanes(ADD);
     }
@@ -63,22 +77,10 @@ final class CodeKernel {
         int words = target.length >> 2;
         for (int i = 0; i < words; i += LANES) {
             IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + 4L * i, ORDER);
-            floats(word).intoArray(target, i);
-            floats(word.lanewise(LSHL, 8)).intoArray(target, words + i);
-            floats(word.lanewise(LSHL, 16)).intoArray(target, 2 * words + i);
-            floats(word.lanewise(LSHL, 24)).intoArray(target, 3 * words + i);
+            for (int plane = 0; plane < 4; plane++) {
+                ((FloatVector) word.lanewise(LSHL, 8 * plane).convertShape(I2F, FLOATS, 0))
+                        .intoArray(target, plane * words + i);
+            }
         }
-    }
-
-    private static FloatVector multiplyAdd(IntVector word, float[] query, int at, FloatVector sum) {
-        FloatVector factor = FloatVector.fromArray(FLOATS, query, at);
-        // Without the instruction, the JDK emulates FMA lane by lane.
-        return Constants.HAS_FAST_VECTOR_FMA
-                ? floats(word).fma(factor, sum)
-                : floats(word).mul(factor).add(sum);
-    }
-
-    private static FloatVector floats(IntVector word) {
-        return (FloatVector) word.convertShape(I2F, FLOATS, 0);
     }
 }

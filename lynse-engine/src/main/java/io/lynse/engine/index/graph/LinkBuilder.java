@@ -31,6 +31,8 @@ public final class LinkBuilder {
     private static final int SHARES_PER_THREAD = 8;
 
     /**
+     * The parameters of a build.
+     *
      * @param beam the number of candidates for the neighbors of a node
      * @param alpha at least 1. Larger values keep more links; see {@link NodeLinker}.
      */

@@ -6,6 +6,8 @@ import java.time.Duration;
 public final class GraphBuildCounter {
 
     /**
+     * The counts at one moment.
+     *
      * @param started the builds that have started running
      * @param completed the builds that have completed
      * @param failed the builds that have failed, excluding cancelled ones

@@ -52,9 +52,9 @@ public final class GraphBuilds {
         return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, codeBytesMax);
     }
 
-    /** Returns the off-heap size of the codes of all loaded graphs and of the running build. */
-    public long codeBytes() {
-        return memory.codeBytes();
+    /** Returns the memory of all loaded graphs, and of the codes of the running build. */
+    public long loadedBytes() {
+        return memory.bytes();
     }
 
     GraphMemory memory() {

@@ -81,9 +81,9 @@ final class GraphMemory {
         this.heapBytesMax = heapBytesMax;
     }
 
-    /** Returns the off-heap size of all codes, including those of a running build. */
-    synchronized long codeBytes() {
-        return codeBytes;
+    /** Returns the reserved part of both budgets. */
+    synchronized long bytes() {
+        return codeBytes + heapBytes;
     }
 
     /**

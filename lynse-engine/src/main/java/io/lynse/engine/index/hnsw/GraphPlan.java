@@ -30,6 +30,8 @@ sealed interface GraphPlan {
     int DELETED_DIVISOR = 5;
 
     /**
+     * A segment of the collection.
+     *
      * @param rows the number of rows, including deleted ones
      * @param live the number of rows, excluding deleted ones
      * @param graph whether the segment has the requested graph

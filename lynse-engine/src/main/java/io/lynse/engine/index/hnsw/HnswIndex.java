@@ -58,8 +58,6 @@ public record HnswIndex(GraphSpec graph, int beam) {
                 metric,
                 Math.clamp(degree / 2, 1, GraphSpec.M_MAX),
                 Math.min(candidates, GraphSpec.EF_CONSTRUCTION_MAX),
-                parameters.values().get(IndexParameter.ALPHA) instanceof Number alpha
-                        ? alpha.floatValue()
-                        : ALPHA);
+                parameters.values().getOrDefault(IndexParameter.ALPHA, ALPHA).floatValue());
     }
 }

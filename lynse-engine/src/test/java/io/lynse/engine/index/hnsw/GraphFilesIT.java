@@ -86,7 +86,7 @@ class GraphFilesIT {
                         .containsExactly(row);
             }
         }
-        assertThat(memory.codeBytes()).as("closing the segment frees the codes").isZero();
+        assertThat(memory.bytes()).as("closing the segment frees the codes").isZero();
     }
 
     @Test

@@ -1,0 +1,81 @@
+package io.lynse.engine;
+
+import io.lynse.model.ElementType;
+
+import static io.lynse.engine.HnswFixture.ROWS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lynse.model.CollectionId;
+import io.lynse.model.Ids;
+import io.lynse.model.index.Metric;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+/** Tests the index modes that share the graph, and the graph's life in memory. */
+class GraphModesIT {
+
+    @TempDir Path directory;
+
+    private final HnswFixture fixture = new HnswFixture();
+
+    @ParameterizedTest
+    @CsvSource({"HNSW-COS-SQ8, COSINE", "DISKANN-IP-PQ8, IP"})
+    void graphIsLoadedAfterTheBuildAndAfterARestart(String mode, Metric metric) {
+        try (var engine = new TestEngine(directory)) {
+            CollectionId id = fixture.createFilled(engine);
+            HnswFixture.build(engine, id, mode);
+            long loaded = engine.engine().indexBytes();
+            assertThat(loaded).isGreaterThan((long) ROWS * HnswFixture.DIMENSION);
+            assertThat(fixture.recall(engine, id, metric)).isGreaterThanOrEqualTo(0.95);
+
+            engine.engine().checkpoint();
+            engine.reopen();
+            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBytes() == loaded);
+            assertThat(engine.engine().indexBuilds().started()).isZero();
+
+            engine.drop(id);
+            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBytes() == 0);
+        }
+    }
+
+    /** Replaces every row about three times, in rounds that each extend and repair the graph. */
+    @Test
+    @Tag("long")
+    void keepsRecallAndEveryRowAfterHeavyChurn() {
+        int rows = 5 * ROWS;
+        int changed = rows / 4;
+        try (var engine = new TestEngine(directory)) {
+            CollectionId id = engine.create("c", HnswFixture.DIMENSION, ElementType.FLOAT32);
+            float[][] vectors = fixture.vectors(rows);
+            engine.add(id, Ids.range(0, rows), vectors);
+            HnswFixture.build(engine, id, "HNSW-L2");
+            for (int round = 0; round < 12; round++) {
+                int[] ids = fixture.random.ints(0, rows).distinct().limit(changed).toArray();
+                float[][] replacements = fixture.vectors(changed);
+                for (int i = 0; i < changed; i++) vectors[ids[i]] = replacements[i];
+                long builds = engine.engine().indexBuilds().completed();
+                engine.upsert(id, Ids.of(IntStream.of(ids).asLongStream().toArray()), replacements);
+                engine.engine().checkpoint();
+                await().atMost(Duration.ofMinutes(2))
+                        .until(() -> engine.engine().indexBuilds().completed() > builds
+                                && engine.engine().indexState(id).linked() == rows);
+            }
+            assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
+            assertThat(IntStream.range(0, rows)
+                            .filter(row -> !engine.engine().search(id, HnswFixture.nearest(vectors[row], 1))
+                                    .ids().toList().equals(Ids.of(row).toList())))
+                    .as("rows that their own vector does not find")
+                    .isEmpty();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.lynse.engine.index.graph;
+
+import io.lynse.model.index.Metric;
+
+import org.apache.lucene.index.FloatVectorValues;
+import org.apache.lucene.util.IORunnable;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Builds graphs over vectors on the heap. */
+final class BuiltGraph {
+
+    private BuiltGraph() {}
+
+    static FloatVectorValues values(List<float[]> rows) {
+        return FloatVectorValues.fromFloats(rows, rows.getFirst().length);
+    }
+
+    static GraphCodes codes(List<float[]> rows, Metric metric) throws IOException {
+        return GraphCodes.of(values(rows), metric, () -> {});
+    }
+
+    static Links links(
+            List<float[]> rows,
+            @Nullable GraphCodes codes,
+            int m,
+            LinkBuilder.Settings settings,
+            IORunnable checkAborted)
+            throws IOException {
+        var links = new Links(rows.size(), m);
+        var changes =
+                new LinkBuilder.Changes(
+                        IntStream.range(0, rows.size()).toArray(), new boolean[rows.size()]);
+        LinkBuilder.build(links, changes, values(rows), codes, settings, _ -> {}, checkAborted);
+        return links;
+    }
+
+    /** Returns the number of nodes that level 0 connects to the entry node. */
+    static int reachable(Links links) {
+        var reached = new BitSet();
+        reached.set(links.entry());
+        var queue = new ArrayDeque<>(List.of(links.entry()));
+        while (!queue.isEmpty()) {
+            for (int neighbor : links.neighbors(0, queue.remove())) {
+                if (!reached.get(neighbor)) queue.add(neighbor);
+                reached.set(neighbor);
+            }
+        }
+        return reached.cardinality();
+    }
+}

@@ -1,0 +1,49 @@
+package io.lynse.engine.index.graph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.lynse.model.index.Metric;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.util.List;
+
+class CodeScorerTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "IP, 7, 1", "IP, 130, 1e15", "L2, 1, 1", "L2, 64, 1e-15", "L2, 385, 1e15",
+        "COSINE, 33, 1e30", "COSINE, 384, 1e-30"
+    })
+    void distancesAreCloseToThoseOfTheFullVectors(Metric metric, int dimension, float scale)
+            throws IOException {
+        List<float[]> rows = HardData.GAUSSIAN.vectors(12, dimension, 1);
+        for (float[] row : rows) {
+            for (int i = 0; i < dimension; i++) row[i] *= scale;
+        }
+        try (GraphCodes codes = BuiltGraph.codes(rows, metric)) {
+            var fast = new CodeScorer(codes);
+            var precise = new VectorScorer(BuiltGraph.values(rows), metric);
+            fast.fromQuery(rows.getFirst());
+            precise.fromQuery(rows.getFirst());
+            assertClose(fast, precise, rows.size());
+            fast.fromNode(1);
+            precise.fromNode(1);
+            assertClose(fast, precise, rows.size());
+        }
+    }
+
+    private static void assertClose(NodeScorer fast, NodeScorer precise, int rows)
+            throws IOException {
+        float largest = 0;
+        for (int row = 0; row < rows; row++) {
+            largest = Math.max(largest, Math.abs(precise.distance(row)));
+        }
+        for (int row = 0; row < rows; row++) {
+            assertThat(fast.distance(row)).isCloseTo(precise.distance(row), within(largest / 100));
+        }
+    }
+}

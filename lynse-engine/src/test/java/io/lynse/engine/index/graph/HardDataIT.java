@@ -1,0 +1,118 @@
+package io.lynse.engine.index.graph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.engine.index.Distances;
+import io.lynse.engine.index.hnsw.HnswIndex;
+import io.lynse.model.index.IndexMode;
+import io.lynse.model.index.IndexParameters;
+import io.lynse.model.index.Metric;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * With default settings, a graph has a recall of at least 0.9 at any k, and every row is found by
+ * its own vector. These searches always traverse the graph, even if a scan would be faster.
+ */
+class HardDataIT {
+
+    private static final int QUERIES = 100;
+    private static final int[] KS = {1, 10, 100, 1_000};
+    private static final int[] NO_ROWS = {};
+
+    @ParameterizedTest
+    @CsvSource({"SKEWED_LENGTHS, HNSW-IP", "TIGHT_CLUSTERS, HNSW-L2", "OUTLIER_COMPONENTS, HNSW-L2"})
+    void keepsRecall(HardData data, String mode) throws IOException {
+        assertRecall(data, mode, 3_000, 24);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("allCases")
+    void keepsRecallOnMoreRows(HardData data, String mode) throws IOException {
+        assertRecall(data, mode, 16_000, 64);
+    }
+
+    static Stream<Arguments> allCases() {
+        return Arrays.stream(HardData.values())
+                .flatMap(
+                        data ->
+                                Stream.of("HNSW-IP", "HNSW-L2", "HNSW-COS")
+                                        .map(mode -> Arguments.of(data, mode)));
+    }
+
+    private static void assertRecall(HardData data, String mode, int count, int dimension)
+            throws IOException {
+        HnswIndex index =
+                Objects.requireNonNull(
+                        HnswIndex.of(IndexMode.parse(mode).orElseThrow(), IndexParameters.NONE));
+        Metric metric = index.graph().metric();
+        List<float[]> rows = data.vectors(count, dimension, 1);
+        var settings =
+                new LinkBuilder.Settings(
+                        metric, index.graph().efConstruction(), index.graph().alpha(), 2);
+        try (GraphCodes codes = BuiltGraph.codes(rows, metric)) {
+            Links links = BuiltGraph.links(rows, codes, index.graph().m(), settings, () -> {});
+            assertThat(BuiltGraph.reachable(links)).isEqualTo(count);
+            var graph = new LoadedGraph(links, codes, BuiltGraph.values(rows), () -> {});
+            var recalls = new double[KS.length];
+            for (float[] query : data.vectors(QUERIES, dimension, 2)) {
+                float[] distances = distances(metric, query, rows);
+                float[] sorted = distances.clone();
+                Arrays.sort(sorted);
+                for (int i = 0; i < KS.length; i++) {
+                    float bound = sorted[KS[i] - 1];
+                    long hits =
+                            search(graph, index, query, KS[i], count)
+                                    .filter(row -> distances[row] <= bound)
+                                    .limit(KS[i])
+                                    .count();
+                    recalls[i] += (double) hits / KS[i] / QUERIES;
+                }
+            }
+            // By inner product, a row need not be the best match for its own vector.
+            int lost = 0;
+            for (int row = 0; metric != Metric.IP && row < count; row++) {
+                int own = row;
+                if (search(graph, index, rows.get(row), 1, count).noneMatch(hit -> hit == own)) lost++;
+            }
+            System.out.printf(
+                    "%s %s: beam factor %.1f, %d rows lost, recall %s%n",
+                    data, mode, graph.beamFactor(), lost,
+                    Arrays.stream(recalls).mapToObj("%.3f"::formatted).toList());
+            assertThat(Arrays.stream(recalls).boxed())
+                    .as("recall at k = %s", Arrays.toString(KS))
+                    .allMatch(recall -> recall >= 0.9);
+            assertThat(lost).as("rows that their own vector does not find").isZero();
+        }
+    }
+
+    /** If the graph declines a query, the engine scans, which finds all rows. */
+    private static IntStream search(
+            LoadedGraph graph, HnswIndex index, float[] query, int k, int rows) throws IOException {
+        int beam = index.width(k, 0, graph.beamFactor());
+        int[] found =
+                graph.nearest(query, new LoadedGraph.Limits(beam, k, 0, Integer.MAX_VALUE), null, NO_ROWS);
+        return found == null ? IntStream.range(0, rows) : IntStream.of(found);
+    }
+
+    private static float[] distances(Metric metric, float[] query, List<float[]> rows) {
+        var distances = new float[rows.size()];
+        for (int row = 0; row < distances.length; row++) {
+            float score = (float) Distances.of(metric).between(query, rows.get(row));
+            distances[row] = metric.higherIsBetter() ? -score : score;
+        }
+        return distances;
+    }
+}

@@ -1,0 +1,69 @@
+package io.lynse.engine.index.graph;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lynse.model.index.Metric;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+class LinkBuilderIT {
+
+    private static final List<float[]> ROWS = HardData.CLUSTERS.vectors(1_000, 8, 1);
+
+    @Test
+    void graphDoesNotDependOnTheNumberOfThreads() throws IOException {
+        assertThat(lists(build(4, 16, 1, 1))).isEqualTo(lists(build(4, 16, 1, 5)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 16", "2, 2", "8, 1"})
+    void everyRowIsReachableWithTheSmallestParameters(int m, int beam) throws IOException {
+        assertThat(BuiltGraph.reachable(build(m, beam, 1, 2))).isEqualTo(ROWS.size());
+    }
+
+    @Test
+    void alphaKeepsMoreLinks() throws IOException {
+        assertThat(linkCount(build(8, 32, 1.5f, 2))).isGreaterThan(linkCount(build(8, 32, 1, 2)));
+    }
+
+    @Test
+    void abortEndsTheBuildWithTheThrownException() {
+        var aborted = new IOException("aborted");
+        var checks = new AtomicInteger();
+        assertThatThrownBy(
+                        () ->
+                                BuiltGraph.links(
+                                        ROWS,
+                                        null,
+                                        4,
+                                        new LinkBuilder.Settings(Metric.L2, 16, 1, 3),
+                                        () -> {
+                                            if (checks.incrementAndGet() == 1_000) throw aborted;
+                                        }))
+                .isSameAs(aborted);
+    }
+
+    private static Links build(int m, int beam, float alpha, int threads) throws IOException {
+        var settings = new LinkBuilder.Settings(Metric.L2, beam, alpha, threads);
+        return BuiltGraph.links(ROWS, null, m, settings, () -> {});
+    }
+
+    private static List<String> lists(Links links) {
+        return IntStream.range(0, links.rows())
+                .mapToObj(node -> Arrays.toString(links.neighbors(0, node)))
+                .toList();
+    }
+
+    private static int linkCount(Links links) {
+        return IntStream.range(0, links.rows()).map(node -> links.neighbors(0, node).length).sum();
+    }
+}
