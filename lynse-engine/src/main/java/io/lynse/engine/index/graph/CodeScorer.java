@@ -89,6 +89,7 @@ final class CodeScorer implements NodeScorer {
      */
     private void prefetch(int[] nodes, int count) {
         int sum = 0;
+        for (int i = 0; i < count; i++) sum += rows.touchFacts(nodes[i]);
         for (int line = 0; line < rowBytes; line += GraphCodes.CACHE_LINE_BYTES) {
             for (int i = 0; i < count; i++) {
                 sum += codes.get(ValueLayout.JAVA_BYTE, (long) nodes[i] * rowBytes + line);

@@ -44,8 +44,9 @@ public final class GraphCodes implements AutoCloseable {
         this.metric = metric;
         this.center = center;
         rowBytes = rowBytes(center.length);
-        codes = arena.allocate((long) rows * rowBytes, CACHE_LINE_BYTES);
-        facts = arena.allocate((long) rows * FACTS * Float.BYTES, CACHE_LINE_BYTES);
+        MemorySegment memory = HugePages.allocate(arena, bytes(rows, center.length), CACHE_LINE_BYTES);
+        codes = memory.asSlice(0, (long) rows * rowBytes);
+        facts = memory.asSlice(codes.byteSize());
     }
 
     /** Returns the off-heap size of the codes. Requires the Vector API. */
@@ -93,6 +94,11 @@ public final class GraphCodes implements AutoCloseable {
 
     MemorySegment codes() {
         return codes;
+    }
+
+    /** Loads a row's four floats into the CPU cache. The result is meaningless. */
+    int touchFacts(int row) {
+        return Float.floatToRawIntBits(fact(row, 0));
     }
 
     /** Returns the size of a row's codes, which is also its padded dimension. */

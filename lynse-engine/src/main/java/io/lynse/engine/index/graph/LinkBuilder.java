@@ -18,11 +18,16 @@ import java.util.function.IntConsumer;
  * <p>Nodes are inserted in batches, as in ParlayANN (Manohar et al., 2024). First, all threads
  * choose the neighbors of the batch in the unchanged graph. Then they add the reverse links, each
  * for its own share of the nodes. The graph therefore does not depend on the number of threads or
- * their timing. The nodes of a batch cannot choose each other, so the order is shuffled, and a
- * batch is a small fraction of the nodes that were inserted before it.
+ * their timing.
+ *
+ * <p>A batch consists of <em>runs</em> of consecutive rows. Such rows are often similar, so their
+ * searches share the CPU cache. A node can choose the earlier nodes of its run, but no other node
+ * of its batch. The runs are therefore shuffled, and a batch is a small fraction of the nodes that
+ * were inserted before it.
  */
 public final class LinkBuilder {
 
+    private static final int RUN = Integer.getInteger("run", 16);
     private static final int BATCH_DIVISOR = 48;
     private static final int BATCH_MAX = 512;
     private static final int LEVEL_MAX = 16;
@@ -98,14 +103,12 @@ public final class LinkBuilder {
 
     private void insert(int[] nodes, IntConsumer progress) throws IOException {
         shuffle(nodes);
+        // The first node becomes the entry node without links, and is then linked like the others.
+        if (nodes.length > 0 && links.entry() == Links.NONE) links.add(nodes[0], randomLevel());
         int done = 0;
-        if (nodes.length > 0 && links.entry() == Links.NONE) {
-            weakened[nodes[done]] = true;
-            links.add(nodes[done++], randomLevel());
-        }
         while (done < nodes.length) {
-            int size =
-                    Math.min(Math.clamp(done / BATCH_DIVISOR, 1, BATCH_MAX), nodes.length - done);
+            int runs = Math.clamp(done / BATCH_DIVISOR / RUN, 1, BATCH_MAX / RUN);
+            int size = Math.min(runs * RUN, nodes.length - done);
             insertBatch(Arrays.copyOfRange(nodes, done, done + size));
             done += size;
             progress.accept(done);
@@ -118,8 +121,14 @@ public final class LinkBuilder {
                 levels, i -> links.contains(batch[i]) ? links.topLevel(batch[i]) : randomLevel());
         var lists = new int[batch.length][][];
         threads.forEach(
-                batch.length,
-                (linker, i) -> lists[i] = linker.chooseNeighbors(batch[i], levels[i]));
+                Math.ceilDiv(batch.length, RUN),
+                (linker, run) -> {
+                    for (int i = run * RUN; i < Math.min(batch.length, (run + 1) * RUN); i++) {
+                        threads.checkAborted();
+                        int[] peers = Arrays.copyOfRange(batch, run * RUN, i);
+                        lists[i] = linker.chooseNeighbors(batch[i], levels[i], peers);
+                    }
+                });
         for (int i = 0; i < batch.length; i++) {
             if (links.contains(batch[i])) {
                 for (int former : links.neighbors(0, batch[i])) weakened[former] = true;
@@ -154,12 +163,13 @@ public final class LinkBuilder {
         return (int) Math.min(LEVEL_MAX, -Math.log(1 - random.nextDouble()) / perLevel);
     }
 
+    /** Shuffles whole runs. A shorter last run stays in place. */
     private void shuffle(int[] nodes) {
-        for (int i = nodes.length - 1; i > 0; i--) {
-            int other = random.nextInt(i + 1);
-            int node = nodes[i];
-            nodes[i] = nodes[other];
-            nodes[other] = node;
+        for (int run = nodes.length / RUN - 1; run > 0; run--) {
+            int other = random.nextInt(run + 1);
+            int[] moved = Arrays.copyOfRange(nodes, run * RUN, (run + 1) * RUN);
+            System.arraycopy(nodes, other * RUN, nodes, run * RUN, RUN);
+            System.arraycopy(moved, 0, nodes, other * RUN, RUN);
         }
     }
 }

@@ -22,8 +22,11 @@ final class NodeLinker {
     /** The rank of the candidate whose distance the codes must resolve. */
     private static final int RESOLVED_RANK = 3;
 
+    private static final int[] NO_NODES = {};
+
     private final Links links;
     private final int beam;
+    private final int expanded;
     private final float alpha;
     private final BeamSearch search;
     private final VectorScorer precise;
@@ -45,6 +48,7 @@ final class NodeLinker {
             float alpha) {
         this.links = links;
         this.beam = beam;
+        expanded = beam * Integer.getInteger("ex", 100) / 100;
         this.alpha = alpha;
         search = new BeamSearch(links);
         precise = new VectorScorer(vectors, metric);
@@ -55,8 +59,10 @@ final class NodeLinker {
     /**
      * Searches the graph, without changing it, and returns a node's neighbors by level. The node
      * may already be in the graph.
+     *
+     * @param peers further candidates on level 0, which are inserted together with the node
      */
-    int[][] chooseNeighbors(int node, int topLevel) throws IOException {
+    int[][] chooseNeighbors(int node, int topLevel, int[] peers) throws IOException {
         var lists = new int[topLevel + 1][0];
         int highest = Math.min(topLevel, links.topLevel(links.entry()));
         fast.fromNode(node);
@@ -64,14 +70,15 @@ final class NodeLinker {
         for (int level = highest; level >= 0; level--) {
             NodeScorer scorer = fast;
             scorer.fromNode(node);
-            search.search(scorer, level, start, beam);
+            search.search(scorer, level, start, expanded);
             if (!resolvesResults(scorer)) {
                 scorer = precise;
                 scorer.fromNode(node);
-                search.search(scorer, level, search.descend(scorer, level), beam);
+                search.search(scorer, level, search.descend(scorer, level), expanded);
             }
+            search.extendResults(beam);
             start = BeamSearch.node(search.result(0));
-            int count = collectCandidates(scorer, level, node);
+            int count = collectCandidates(scorer, level, node, level == 0 ? peers : NO_NODES);
             lists[level] = Arrays.copyOf(chosen, select(scorer, count, links.capacity(level)));
         }
         return lists;
@@ -133,22 +140,29 @@ final class NodeLinker {
         return scorer.resolves(BeamSearch.distance(search.result(rank)));
     }
 
-    /** Sorts the search results and the node's current neighbors into the candidates. */
-    private int collectCandidates(NodeScorer scorer, int level, int node) throws IOException {
-        candidates = ArrayUtil.grow(candidates, search.resultCount() + links.capacity(level));
+    /** Sorts the search results, the peers and the node's current neighbors into the candidates. */
+    private int collectCandidates(NodeScorer scorer, int level, int node, int[] peers)
+            throws IOException {
+        int[] current = links.contains(node) ? links.neighbors(level, node) : NO_NODES;
+        candidates = ArrayUtil.grow(candidates, search.resultCount() + current.length + peers.length);
         int count = 0;
         for (int rank = 0; rank < search.resultCount(); rank++) {
             long key = search.result(rank);
             if (BeamSearch.node(key) != node) candidates[count++] = key;
         }
-        if (!links.contains(node)) return count;
-        int found = count;
-        for (int neighbor : links.neighbors(level, node)) {
-            long key = BeamSearch.key(scorer.distance(neighbor), neighbor);
-            if (Arrays.binarySearch(candidates, 0, found, key) < 0) candidates[count++] = key;
-        }
-        Arrays.sort(candidates, 0, count);
+        for (int other : current) count = addCandidate(scorer, other, count);
+        for (int other : peers) count = addCandidate(scorer, other, count);
         return count;
+    }
+
+    /** Inserts a node into the sorted candidates unless it is there, and returns their number. */
+    private int addCandidate(NodeScorer scorer, int node, int count) throws IOException {
+        long key = BeamSearch.key(scorer.distance(node), node);
+        int at = -Arrays.binarySearch(candidates, 0, count, key) - 1;
+        if (at < 0) return count;
+        System.arraycopy(candidates, at, candidates, at + 1, count - at);
+        candidates[at] = key;
+        return count + 1;
     }
 
     private void rank(NodeScorer scorer, int node, int[] others) throws IOException {
