@@ -1,5 +1,10 @@
 package io.lynse.engine;
 
+import java.util.Arrays;
+import java.util.OptionalDouble;
+import io.lynse.model.Query;
+import static io.lynse.engine.HnswFixture.K;
+
 import io.lynse.model.ElementType;
 
 import static io.lynse.engine.HnswFixture.ROWS;
@@ -29,7 +34,7 @@ class GraphModesIT {
     private final HnswFixture fixture = new HnswFixture();
 
     @ParameterizedTest
-    @CsvSource({"HNSW-COS-SQ8, COSINE", "DISKANN-IP-PQ8, IP"})
+    @CsvSource({"HNSW-COS-SQ8, COSINE", "DISKANN-IP-PQ8, IP", "HNSW-L1, L1"})
     void graphIsLoadedAfterTheBuildAndAfterARestart(String mode, Metric metric) {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = fixture.createFilled(engine);
@@ -45,6 +50,36 @@ class GraphModesIT {
 
             engine.drop(id);
             await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBytes() == 0);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "HAVERSINE, 2", "CORRELATION, 12", "HELLINGER, 12", "WASSERSTEIN, 12", "JENSEN-SHANNON, 12",
+        "CHEBYSHEV, 12"
+    })
+    void keepsRecallWithOtherMetrics(String metric, int dimension) {
+        float[][] vectors = new float[ROWS + 100][dimension];
+        for (float[] vector : vectors) {
+            for (int i = 0; i < dimension; i++) vector[i] = fixture.random.nextFloat(80);
+        }
+        // Some of the metrics are undefined for these rows.
+        Arrays.fill(vectors[0], 0);
+        Arrays.fill(vectors[1], 1);
+        try (var engine = new TestEngine(directory)) {
+            CollectionId id = engine.create("c", dimension, ElementType.FLOAT32);
+            engine.bulkAdd(id, Arrays.copyOf(vectors, ROWS));
+            HnswFixture.build(engine, id, "HNSW-" + metric);
+            assertThat(engine.engine().indexBytes()).isPositive();
+            var exact = new Query.Options(K, false, 0, OptionalDouble.of(1e30));
+            long found = 0;
+            for (float[] query : Arrays.copyOfRange(vectors, ROWS, vectors.length)) {
+                found += EmbeddingSet.overlap(
+                        engine.engine().search(id, HnswFixture.nearest(query, K)).ids(),
+                        engine.engine().search(id, new Query(query, exact)).ids(), K);
+            }
+            assertThat(found).isGreaterThanOrEqualTo(95 * K);
         }
     }
 

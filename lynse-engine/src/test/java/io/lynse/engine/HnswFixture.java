@@ -1,5 +1,10 @@
 package io.lynse.engine;
 
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.IndexParameters;
+import io.lynse.wire.v1.IndexSetting;
+import io.lynse.wire.v1.UpdateCollection;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,9 +51,23 @@ final class HnswFixture {
      * an index.
      */
     static void startSlowBuild(TestEngine engine, CollectionId id) {
-        engine.setIndex(id, "HNSW-L2", 200, 3_200);
+        // With this alpha no link is redundant, so each added link compares all pairs of a list.
+        var parameters = IndexParameters.newBuilder().setR(1_024).setL(3_200).setAlpha(1_000);
+        var setting = IndexSetting.newBuilder().setMode("DISKANN-L2").setParameters(parameters);
+        engine.apply(
+                EntryType.UPDATE_COLLECTION,
+                UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> engine.engine().indexBuilds().linked() > 0);
+    }
+
+    /** Starts a build that lasts long enough to be interrupted, and short enough to be awaited. */
+    static void startLongBuild(TestEngine engine, CollectionId id) {
+        long started = engine.engine().indexBuilds().started();
+        engine.setIndex(id, "HNSW-L2", 200, 3_200);
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> engine.engine().indexBuilds().started() > started);
     }
 
     static void build(TestEngine engine, CollectionId id, String mode) {

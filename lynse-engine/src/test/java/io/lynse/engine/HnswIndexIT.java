@@ -151,8 +151,9 @@ class HnswIndexIT {
     @Test
     void buildInterruptedByShutdownCompletesAfterRestart() {
         try (var engine = new TestEngine(directory)) {
-            CollectionId id = hnsw.createWithSlowBuild(engine);
-            engine.reopen();
+            CollectionId id = hnsw.createFilled(engine);
+ HnswFixture.startLongBuild(engine, id);
+ engine.reopen();
             IndexState built = engine.engine().indexBuilt(id).join();
             assertThat(built).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
         }
@@ -163,8 +164,9 @@ class HnswIndexIT {
         Path crashed = temporary.resolve("crashed");
         CollectionId id;
         try (var engine = new TestEngine(directory)) {
-            id = hnsw.createWithSlowBuild(engine);
-            LiveCopy.of(directory, crashed);
+            id = hnsw.createFilled(engine);
+ HnswFixture.startLongBuild(engine, id);
+ LiveCopy.of(directory, crashed);
         }
         try (var engine = new TestEngine(crashed)) {
             assertThat(engine.engine().indexBuilt(id).join())

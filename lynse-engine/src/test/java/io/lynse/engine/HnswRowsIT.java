@@ -197,9 +197,7 @@ class HnswRowsIT {
             }
             assertThat(engine.engine().indexBuilds().completed()).isZero();
 
-            engine.setIndex(id, "HNSW-L2", 32, 400);
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> engine.engine().indexBuilds().linked() > 0);
+            HnswFixture.startLongBuild(engine, id);
             put(
                     engine,
                     id,

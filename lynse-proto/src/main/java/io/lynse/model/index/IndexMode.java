@@ -98,15 +98,11 @@ public record IndexMode(String text, Family family, Metric metric) {
     }
 
     /**
-     * Returns whether searches use a graph once it is built. That is the case for HNSW and DiskANN
-     * with IP, L2 or cosine, whatever the quantization suffix.
+     * Returns whether searches use a graph once it is built. The quantization suffix does not
+     * matter.
      */
     public boolean usesGraph() {
-        return (family == Family.HNSW || family == Family.DISKANN)
-                && switch (metric) {
-                    case IP, L2, COSINE -> true;
-                    default -> false;
-                };
+        return family == Family.HNSW || family == Family.DISKANN;
     }
 
     public Quantization quantization() {

@@ -46,7 +46,7 @@ class IndexMetricsIT {
                                             node.post(
                                                     "/build_index",
                                                     COLLECTION
-                                                            + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":200,\"ef_construction\":3200}}"));
+                                                            + ",\"index_mode\":\"DISKANN-L2\",\"params\":{\"r\":1024,\"l\":3200,\"alpha\":1000}}"));
             String during =
                     await().atMost(Duration.ofMinutes(1))
                             .until(

@@ -210,8 +210,8 @@ class SmallHeapIT {
         createCollection("graph");
         assertStatus(
                 post(
-                        "/bulk_add_binary?" + query("graph", 6_000),
-                        BodyPublishers.ofByteArray(VECTORS, 0, 6_000 * DIMENSION * Float.BYTES)),
+                        "/bulk_add_binary?" + query("graph", 10_000),
+                        BodyPublishers.ofByteArray(VECTORS, 0, 10_000 * DIMENSION * Float.BYTES)),
                 200);
         HttpResponse<InputStream> rejected =
                 json(
@@ -220,7 +220,7 @@ class SmallHeapIT {
                                 + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
         assertThat(text(rejected))
                 .contains(
-                        "searches remain exact: building a graph of 6000 rows needs about", "-Xmx");
+                        "searches remain exact: building a graph of 10000 rows needs about", "-Xmx");
         assertThat(rejected.statusCode()).isEqualTo(409);
         String labels = "collection=\"graph\",database=\"d\"";
         String problem = "lynse_index_problem{cause=\"heap\"," + labels + "} 1.0";

@@ -31,28 +31,27 @@ final class BeamCalibration {
      * @param nearest the complemented keys of the nearest other nodes according to the codes
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Sample(int node, float[] query, CodeScorer scorer, LongHeap nearest) {}
+    private record Sample(int node, float[] query, NodeScorer scorer, LongHeap nearest) {}
 
     private BeamCalibration() {}
 
     /** Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. */
     static double factor(
             Links links,
-            GraphCodes codes,
-            FloatVectorValues vectors,
+            GraphVectors vectors,
             int beam,
             IORunnable checkAborted)
             throws IOException {
-        List<Sample> samples = samples(links, codes, vectors);
+        List<Sample> samples = samples(links, vectors);
         for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
             checkAborted.run();
             for (Sample sample : samples) scanBlock(links, sample, from);
         }
         samples.removeIf(sample -> sample.nearest.size() < K);
-        var exact = new VectorScorer(vectors, codes.metric());
+        var exact = vectors.newPreciseScorer();
         var bounds = new float[samples.size()];
         for (int i = 0; i < bounds.length; i++) bounds[i] = farthest(samples.get(i), exact);
-        var search = new RerankedSearch(links, codes, vectors);
+        var search = new RerankedSearch(links, vectors);
         double factor = 1;
         for (; factor < FACTOR_MAX && beam * factor < links.rows(); factor *= GROWTH) {
             int hits = 0;
@@ -65,22 +64,23 @@ final class BeamCalibration {
         return factor;
     }
 
-    private static List<Sample> samples(Links links, GraphCodes codes, FloatVectorValues vectors)
+    private static List<Sample> samples(Links links, GraphVectors vectors)
             throws IOException {
         var samples = new ArrayList<Sample>();
+        FloatVectorValues values = vectors.values().copy();
         var random = new SplittableRandom(links.rows());
         for (int tries = 0; tries < links.rows() && samples.size() < SAMPLES; tries++) {
             int node = random.nextInt(links.rows());
             if (!links.contains(node) || node == links.entry()) continue;
-            float[] query = vectors.vectorValue(node).clone();
-            var scorer = new CodeScorer(codes);
+            float[] query = values.vectorValue(node).clone();
+            NodeScorer scorer = vectors.newFastScorer();
             scorer.fromQuery(query);
             samples.add(new Sample(node, query, scorer, new LongHeap(K)));
         }
         return samples;
     }
 
-    private static void scanBlock(Links links, Sample sample, int from) {
+    private static void scanBlock(Links links, Sample sample, int from) throws IOException {
         for (int row = from; row < Math.min(links.rows(), from + BLOCK_ROWS); row++) {
             if (row == sample.node || !links.contains(row)) continue;
             sample.nearest.insertWithOverflow(~BeamSearch.key(sample.scorer.distance(row), row));

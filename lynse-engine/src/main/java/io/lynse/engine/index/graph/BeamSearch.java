@@ -35,6 +35,10 @@ final class BeamSearch {
     private int resultCount;
     private int hidden = Links.NONE;
 
+    /** Receives the values of the prefetching loads, so that the compiler keeps the loads. */
+    @SuppressWarnings("UnusedVariable")
+    private int prefetched;
+
     BeamSearch(Links links) {
         this.links = links;
         visitedBits = new long[Math.ceilDiv(links.rows(), Long.SIZE)];
@@ -136,7 +140,9 @@ final class BeamSearch {
                 return false;
             }
             if (frontier.size() == 0 || frontier.top() > bound) break;
-            int count = scoreNeighbors(scorer, level, node(frontier.pop()));
+            int nearest = node(frontier.pop());
+            if (frontier.size() > 0) prefetchList(level, node(frontier.top()));
+            int count = scoreNeighbors(scorer, level, nearest);
             for (int i = 0; i < count; i++) {
                 long key = key(batchDistances[i], batch[i]);
                 if (key < bound) bound = offer(key, beam, accepted);
@@ -180,6 +186,13 @@ final class BeamSearch {
         visitedCount += count;
         scorer.distances(batch, count, batchDistances);
         return count;
+    }
+
+    /** Loads a list that the search will probably expand soon into the CPU cache. */
+    private void prefetchList(int level, int node) {
+        int[] list = links.array(level, node);
+        int offset = links.offset(level, node);
+        prefetched = list[offset] + list[offset + links.capacity(level) / 2];
     }
 
     private boolean isVisited(int node) {

@@ -17,8 +17,8 @@ import java.nio.ByteOrder;
 /**
  * SIMD operations on the int8 codes of one row, at the CPU's vector width.
  *
- * <p>A row of n words holds 4n components. Word i holds the components i, n + i, 2n + i and 3n + i,
- * from its highest byte to its lowest. A component is decoded by shifting its byte to the top and
+ * <p>A row consists of blocks of n words, where n is the number of lanes. Word i of a block holds
+ * its components i, n + i, 2n + i and 3n + i, from the highest byte to the lowest. A component is decoded by shifting its byte to the top and
  * converting the whole word to a float. The lower bytes are not masked: they add a known fraction
  * of a step, for which {@link GraphCodes} compensates when it rounds. A component thus costs one
  * shift, one conversion and one multiply-add. The Vector API has no multiply-add for bytes, so
@@ -49,21 +49,20 @@ final class CodeKernel {
      * @param query four components per word
      */
     static float dot(MemorySegment codes, long offset, float[] query) {
-        int words = query.length >> 2;
         FloatVector a = FloatVector.zero(FLOATS);
         FloatVector b = a;
         FloatVector c = a;
         FloatVector d = a;
-        for (int i = 0; i < words; i += LANES) {
-            IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + 4L * i, ORDER);
+        for (int i = 0; i < query.length; i += 4 * LANES) {
+            IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + i, ORDER);
             var first = (FloatVector) word.convertShape(I2F, FLOATS, 0);
             var second = (FloatVector) word.lanewise(LSHL, 8).convertShape(I2F, FLOATS, 0);
             var third = (FloatVector) word.lanewise(LSHL, 16).convertShape(I2F, FLOATS, 0);
             var fourth = (FloatVector) word.lanewise(LSHL, 24).convertShape(I2F, FLOATS, 0);
             FloatVector w = FloatVector.fromArray(FLOATS, query, i);
-            FloatVector x = FloatVector.fromArray(FLOATS, query, words + i);
-            FloatVector y = FloatVector.fromArray(FLOATS, query, 2 * words + i);
-            FloatVector z = FloatVector.fromArray(FLOATS, query, 3 * words + i);
+            FloatVector x = FloatVector.fromArray(FLOATS, query, i + LANES);
+            FloatVector y = FloatVector.fromArray(FLOATS, query, i + 2 * LANES);
+            FloatVector z = FloatVector.fromArray(FLOATS, query, i + 3 * LANES);
             a = FUSED ? first.fma(w, a) : first.mul(w).add(a);
             b = FUSED ? second.fma(x, b) : second.mul(x).add(b);
             c = FUSED ? third.fma(y, c) : third.mul(y).add(c);
@@ -74,12 +73,11 @@ final class CodeKernel {
 
     /** Decodes a row into four components per word, each less than 2^31 in magnitude. */
     static void decode(MemorySegment codes, long offset, float[] target) {
-        int words = target.length >> 2;
-        for (int i = 0; i < words; i += LANES) {
-            IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + 4L * i, ORDER);
+        for (int i = 0; i < target.length; i += 4 * LANES) {
+            IntVector word = IntVector.fromMemorySegment(INTS, codes, offset + i, ORDER);
             for (int plane = 0; plane < 4; plane++) {
                 ((FloatVector) word.lanewise(LSHL, 8 * plane).convertShape(I2F, FLOATS, 0))
-                        .intoArray(target, plane * words + i);
+                        .intoArray(target, i + plane * LANES);
             }
         }
     }

@@ -49,6 +49,11 @@ public final class GraphCodes implements AutoCloseable {
         facts = memory.asSlice(codes.byteSize());
     }
 
+    /** Returns whether codes can approximate a metric. */
+    public static boolean supports(Metric metric) {
+        return metric == Metric.IP || metric == Metric.L2 || metric == Metric.COSINE;
+    }
+
     /** Returns the off-heap size of the codes. Requires the Vector API. */
     public static long bytes(int rows, int dimension) {
         return (long) rows * (rowBytes(dimension) + FACTS * Float.BYTES);
@@ -168,7 +173,7 @@ public final class GraphCodes implements AutoCloseable {
         // The lowest byte comes first, because each byte's rounding depends on the bytes below it.
         for (int plane = 3; plane >= 0; plane--) {
             for (int i = 0; i < words.length; i++) {
-                int component = plane * words.length + i;
+                int component = i + (3 * (i / CodeKernel.LANES) + plane) * CodeKernel.LANES;
                 int lowerBytes = words[i] >>> Byte.SIZE;
                 double exact = centered[component] * inverse;
                 int code = (int) Math.rint(exact - lowerBytes / STEP);

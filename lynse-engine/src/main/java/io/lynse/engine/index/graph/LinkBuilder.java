@@ -41,7 +41,7 @@ public final class LinkBuilder {
      * @param beam the number of candidates for the neighbors of a node
      * @param alpha at least 1. Larger values keep more links; see {@link NodeLinker}.
      */
-    public record Settings(Metric metric, int beam, float alpha, int threads) {}
+    public record Settings(int beam, float alpha, int threads) {}
 
     private final Links links;
     private final BuildThreads threads;
@@ -70,29 +70,20 @@ public final class LinkBuilder {
     /**
      * Links the given nodes. Afterwards, every node is reachable from the entry node on level 0.
      *
-     * @param codes the codes of the vectors, or null to compare only the full vectors
      * @param progress receives the number of given nodes that are linked so far
      * @param checkAborted throws to cancel the build. It is called on all threads.
      */
     public static void build(
             Links links,
             Changes changes,
-            FloatVectorValues vectors,
-            @Nullable GraphCodes codes,
+            GraphVectors vectors,
             Settings settings,
             IntConsumer progress,
             IORunnable checkAborted)
             throws IOException {
         var linkers = new ArrayList<NodeLinker>();
         for (int i = 0; i < settings.threads; i++) {
-            linkers.add(
-                    new NodeLinker(
-                            links,
-                            vectors.copy(),
-                            codes,
-                            settings.metric,
-                            settings.beam,
-                            settings.alpha));
+            linkers.add(new NodeLinker(links, vectors, settings.beam, settings.alpha));
         }
         try (var threads = new BuildThreads(linkers, checkAborted)) {
             new LinkBuilder(links, threads, changes.weakened).insert(changes.nodes, progress);
@@ -148,10 +139,11 @@ public final class LinkBuilder {
             NodeLinker linker, int[] batch, int[][][] lists, int share, int shares)
             throws IOException {
         for (int i = 0; i < batch.length; i++) {
-            threads.checkAborted();
             for (int level = 0; level < lists[i].length; level++) {
                 for (int neighbor : lists[i][level]) {
-                    if (neighbor % shares == share)
+                    if (neighbor % shares != share) continue;
+ threads.checkAborted();
+
                         linker.link(level, neighbor, batch[i], weakened);
                 }
             }

@@ -20,8 +20,7 @@ public final class LoadedGraph {
     public static final int BEAM = 64;
 
     private final Links links;
-    private final GraphCodes codes;
-    private final FloatVectorValues vectors;
+    private final GraphVectors vectors;
     private final double beamFactor;
     private final Queue<RerankedSearch> idle =
             new ArrayBlockingQueue<>(2 * Runtime.getRuntime().availableProcessors());
@@ -32,12 +31,11 @@ public final class LoadedGraph {
      * @param checkAborted throws to cancel the work
      */
     public LoadedGraph(
-            Links links, GraphCodes codes, FloatVectorValues vectors, IORunnable checkAborted)
+            Links links, GraphVectors vectors, IORunnable checkAborted)
             throws IOException {
         this.links = links;
-        this.codes = codes;
         this.vectors = vectors;
-        beamFactor = BeamCalibration.factor(links, codes, vectors.copy(), BEAM, checkAborted);
+        beamFactor = BeamCalibration.factor(links, vectors, BEAM, checkAborted);
     }
 
     /** Returns the factor by which the default beam must grow to reach a recall of about 0.95. */
@@ -69,7 +67,7 @@ public final class LoadedGraph {
             throws IOException {
         if (links.entry() == Links.NONE) return null;
         RerankedSearch search = idle.poll();
-        if (search == null) search = new RerankedSearch(links, codes, vectors.copy());
+        if (search == null) search = new RerankedSearch(links, vectors);
         boolean found = search.search(query, limits.beam, limits.k, accepted, limits.visitsMax);
         int[] rows = found ? competitive(search, limits, unlinked) : null;
         idle.offer(search);

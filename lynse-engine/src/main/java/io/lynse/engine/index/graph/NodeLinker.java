@@ -35,24 +35,14 @@ final class NodeLinker {
     private long[] candidates = new long[0];
     private boolean[] rejected = new boolean[0];
 
-    /**
-     * @param vectors for use by this instance only
-     * @param codes null to compare only the full vectors
-     */
-    NodeLinker(
-            Links links,
-            FloatVectorValues vectors,
-            @Nullable GraphCodes codes,
-            Metric metric,
-            int beam,
-            float alpha) {
+    NodeLinker(Links links, GraphVectors vectors, int beam, float alpha) throws IOException {
         this.links = links;
         this.beam = beam;
         expanded = beam * Integer.getInteger("ex", 100) / 100;
         this.alpha = alpha;
         search = new BeamSearch(links);
-        precise = new VectorScorer(vectors, metric);
-        fast = codes == null ? precise : new CodeScorer(codes);
+        precise = vectors.newPreciseScorer();
+        fast = vectors.newFastScorer();
         chosen = new int[links.capacity(0)];
     }
 

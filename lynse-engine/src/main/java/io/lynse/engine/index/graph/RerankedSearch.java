@@ -31,7 +31,7 @@ final class RerankedSearch {
     private static final float SPREAD_MIN = 6;
 
     private final BeamSearch traversal;
-    private final CodeScorer codes;
+    private final NodeScorer codes;
     private final VectorScorer vectors;
 
     /** The complemented keys of the best k nodes so far. */
@@ -40,10 +40,10 @@ final class RerankedSearch {
     private long[] results = new long[RERANKED_MIN];
     private int resultCount;
 
-    RerankedSearch(Links links, GraphCodes codes, FloatVectorValues vectors) {
+    RerankedSearch(Links links, GraphVectors rows) throws IOException {
         traversal = new BeamSearch(links);
-        this.codes = new CodeScorer(codes);
-        this.vectors = new VectorScorer(vectors, codes.metric());
+        codes = rows.newFastScorer();
+        vectors = rows.newPreciseScorer();
     }
 
     /** See {@link BeamSearch#hide}. */

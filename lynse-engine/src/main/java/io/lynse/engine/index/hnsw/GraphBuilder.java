@@ -1,5 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.GraphVectors;
+
 import io.lynse.engine.index.graph.LinkBuilder;
 import io.lynse.engine.index.graph.Links;
 
@@ -63,16 +65,14 @@ final class GraphBuilder {
                         .toArray();
         var settings =
                 new LinkBuilder.Settings(
-                        spec.metric(),
                         spec.efConstruction(),
                         spec.alpha(),
                         Runtime.getRuntime().availableProcessors());
-        try (GraphMemory.Lease lease = memory.tryQuantize(vectors, spec, 0, merge::checkAborted)) {
+        try (GraphMemory.Lease lease = memory.tryLease(vectors, spec, 0, merge::checkAborted)) {
             LinkBuilder.build(
                     links,
                     new LinkBuilder.Changes(nodes, weakened),
-                    vectors,
-                    lease == null ? null : lease.codes(),
+new GraphVectors(vectors, spec.metric(), lease == null ? null : lease.codes()),
                     settings,
                     linked -> progress.accept(rows - nodes.length + linked),
                     merge::checkAborted);

@@ -1,5 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.GraphVectors;
+
 import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.index.graph.LoadedGraph;
@@ -24,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Loads stored graphs into memory, within two budgets per process: one for the off-heap codes, and
  * one for the neighbor lists on the heap. A loaded graph belongs to its {@link GraphReader}, and is
- * freed when Lucene closes the segment's core. Lucene searches the graphs that are not loaded.
+ * freed when Lucene closes the segment's core. {@link GraphSearch} has a fallback for the graphs that are not loaded.
  * Thread-safe.
  */
 final class GraphMemory {
@@ -52,26 +54,26 @@ final class GraphMemory {
     private long codeBytes; // Guarded by this.
     private long heapBytes; // Guarded by this.
 
-    /** Codes and their share of the budgets. */
+    /** A share of the budgets, with the codes if the metric has codes. */
     final class Lease implements AutoCloseable {
 
-        private final GraphCodes codes;
+        private final @Nullable GraphCodes codes;
         private final long leasedCodeBytes;
         private final long leasedHeapBytes;
 
-        private Lease(GraphCodes codes, long leasedCodeBytes, long leasedHeapBytes) {
+        private Lease(@Nullable GraphCodes codes, long leasedCodeBytes, long leasedHeapBytes) {
             this.codes = codes;
             this.leasedCodeBytes = leasedCodeBytes;
             this.leasedHeapBytes = leasedHeapBytes;
         }
 
-        GraphCodes codes() {
+        @Nullable GraphCodes codes() {
             return codes;
         }
 
         @Override
         public void close() {
-            codes.close();
+            if (codes != null) codes.close();
             release(leasedCodeBytes, leasedHeapBytes);
         }
     }
@@ -87,18 +89,18 @@ final class GraphMemory {
     }
 
     /**
-     * Quantizes vectors, or returns null if a budget does not allow it.
+     * Reserves memory, and quantizes the vectors if the metric has codes. Returns null if a budget
+     * does not allow it.
      *
      * @param heap the bytes of heap to reserve together with the codes
      */
-    @Nullable Lease tryQuantize(
+    @Nullable Lease tryLease(
             FloatVectorValues vectors, GraphSpec spec, long heap, IORunnable checkAborted)
             throws IOException {
-        if (codeBytesMax == 0) return null;
-        long bytes = GraphCodes.bytes(vectors.size(), vectors.dimension());
+        long bytes = codeBytes(spec, vectors.size(), vectors.dimension());
         if (!reserve(bytes, heap)) return null;
         try {
-            return new Lease(GraphCodes.of(vectors, spec.metric(), checkAborted), bytes, heap);
+            return new Lease(bytes == 0 ? null : GraphCodes.of(vectors, spec.metric(), checkAborted), bytes, heap);
         } catch (IOException | RuntimeException | Error failure) {
             release(bytes, heap);
             throw failure;
@@ -108,7 +110,7 @@ final class GraphMemory {
     /** Loads a segment's graph on the calling thread, if it fits. Failures are only logged. */
     void load(LeafReader segment, IORunnable checkAborted) {
         GraphReader graph = GraphReader.of(segment);
-        if (graph != null && codeBytesMax > 0 && graph.tryBeginLoad(this)) {
+        if (graph != null && graph.tryBeginLoad(this)) {
             load(segment, graph, checkAborted);
         }
     }
@@ -116,10 +118,10 @@ final class GraphMemory {
     /** Starts to load a segment's graph, unless it is loaded or does not fit. Does not block. */
     void requestLoad(LeafReader segment) {
         GraphReader graph = GraphReader.of(segment);
-        if (graph == null || codeBytesMax == 0 || !graph.tryBeginLoad(this)) return;
+        if (graph == null || !graph.tryBeginLoad(this)) return;
         int rows = segment.maxDoc();
         int dimension = segment.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
-        if (!fits(GraphCodes.bytes(rows, dimension), Links.heapBytes(rows, graph.spec().m()))) {
+        if (!fits(codeBytes(graph.spec(), rows, dimension), Links.heapBytes(rows, graph.spec().m()))) {
             graph.cancelLoad();
             return;
         }
@@ -157,13 +159,14 @@ final class GraphMemory {
         try {
             FloatVectorValues vectors = graph.getFloatVectorValues(RowDocument.VECTOR);
             long heap = Links.heapBytes(vectors.size(), graph.spec().m());
-            lease = tryQuantize(vectors, graph.spec(), heap, checkAborted);
+            lease = tryLease(vectors, graph.spec(), heap, checkAborted);
             if (lease == null) {
                 graph.cancelLoad();
                 return;
             }
             Links links = graph.readLinks(checkAborted);
-            graph.completeLoad(new LoadedGraph(links, lease.codes, vectors, checkAborted), lease);
+            var rows = new GraphVectors(vectors, graph.spec().metric(), lease.codes);
+ graph.completeLoad(new LoadedGraph(links, rows, checkAborted), lease);
             lease = null;
         } catch (MergePolicy.MergeAbortedException aborted) {
             graph.cancelLoad();
@@ -176,6 +179,12 @@ final class GraphMemory {
         } finally {
             if (lease != null) lease.close();
         }
+    }
+
+    /** If codes are disabled, returns a size that exceeds the budget without loading the kernel. */
+    private long codeBytes(GraphSpec spec, int rows, int dimension) {
+        if (!GraphCodes.supports(spec.metric())) return 0;
+        return codeBytesMax == 0 ? 1 : GraphCodes.bytes(rows, dimension);
     }
 
     private synchronized boolean fits(long codes, long heap) {

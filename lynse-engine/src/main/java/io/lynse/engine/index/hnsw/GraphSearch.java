@@ -1,5 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.GraphCodes;
+
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.index.Metric;
@@ -102,6 +104,8 @@ public final class GraphSearch {
         int[] documents;
         if (loaded == null) {
             graph.retryLoad(reader);
+            // Lucene has scorers for the same metrics as the codes.
+            if (!GraphCodes.supports(graph.spec().metric())) return null;
             var collector = new TopKnnCollector(beam, visitLimit);
             documents =
                     searchStored(

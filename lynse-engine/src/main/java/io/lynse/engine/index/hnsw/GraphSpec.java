@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * The metric and build parameters of a graph. They are stored as attributes of the Lucene segment.
  * A segment without these attributes has no graph.
  *
- * @param metric IP, L2 or COSINE
  * @param m the maximum number of links per node on the upper levels. Level 0 allows twice as many.
  * @param efConstruction the number of candidates considered when linking a new node
  * @param alpha DiskANN's pruning factor, at least 1. Larger values keep more links.
@@ -22,6 +21,13 @@ public record GraphSpec(Metric metric, int m, int efConstruction, float alpha) {
     public static final int EF_CONSTRUCTION_MAX = 3_200;
 
     private static final String METRIC_ATTRIBUTE = "lynse.hnsw.metric";
+
+    /**
+     * Holds any metric other than IP, L2 and cosine. Releases that reject those metrics do not know
+     * this attribute, so they read the segment as one without a graph.
+     */
+    private static final String OTHER_METRIC_ATTRIBUTE = "lynse.hnsw.other_metric";
+
     private static final String M_ATTRIBUTE = "lynse.hnsw.m";
     private static final String EF_CONSTRUCTION_ATTRIBUTE = "lynse.hnsw.ef_construction";
 
@@ -34,9 +40,6 @@ public record GraphSpec(Metric metric, int m, int efConstruction, float alpha) {
 
     public GraphSpec {
         if (!(alpha >= 1)) throw new IllegalArgumentException("alpha must be at least 1: " + alpha);
-        if (metric != Metric.IP && metric != Metric.L2 && metric != Metric.COSINE) {
-            throw new IllegalArgumentException("HNSW does not support the metric " + metric);
-        }
         if (m < 1 || m > M_MAX) {
             throw new IllegalArgumentException("m must be between 1 and " + M_MAX + ": " + m);
         }
@@ -53,7 +56,8 @@ public record GraphSpec(Metric metric, int m, int efConstruction, float alpha) {
      * Stores this specification in the attributes of a segment that has or is building the graph.
      */
     void writeTo(SegmentInfo segment) {
-        segment.putAttribute(METRIC_ATTRIBUTE, metric.name());
+        boolean basic = metric == Metric.IP || metric == Metric.L2 || metric == Metric.COSINE;
+        segment.putAttribute(basic ? METRIC_ATTRIBUTE : OTHER_METRIC_ATTRIBUTE, metric.name());
         segment.putAttribute(M_ATTRIBUTE, Integer.toString(m));
         segment.putAttribute(EF_CONSTRUCTION_ATTRIBUTE, Integer.toString(efConstruction));
         if (alpha != 1) segment.putAttribute(ALPHA_ATTRIBUTE, Float.toString(alpha));
@@ -75,6 +79,7 @@ public record GraphSpec(Metric metric, int m, int efConstruction, float alpha) {
     /** Returns the metric of the segment's graph, or null if it has no graph. */
     static @Nullable Metric metricOf(SegmentInfo segment) {
         String name = segment.getAttribute(METRIC_ATTRIBUTE);
+        if (name == null) name = segment.getAttribute(OTHER_METRIC_ATTRIBUTE);
         return name == null ? null : Metric.valueOf(name);
     }
 

@@ -1,5 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
+import io.lynse.engine.index.graph.GraphCodes;
+
 import io.lynse.engine.index.StreamingVectorsWriter;
 import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.model.CollectionSpec;
@@ -100,7 +102,8 @@ public sealed class VectorsFormat extends KnnVectorsFormat permits HalfVectorsFo
 
     /** Returns the flat format for the vectors of a segment with a graph. */
     static FlatVectorsFormat flat(ElementType elements, Metric metric) {
-        return flat(elements, new MetricScorer(metric));
+        // Lucene never searches the graphs of other metrics.
+        return flat(elements, new MetricScorer(GraphCodes.supports(metric) ? metric : Metric.L2));
     }
 
     private FlatVectorsFormat withoutGraph() {

@@ -26,17 +26,17 @@ final class BuiltGraph {
     }
 
     static Links links(
-            List<float[]> rows,
-            @Nullable GraphCodes codes,
+            GraphVectors vectors,
             int m,
             LinkBuilder.Settings settings,
             IORunnable checkAborted)
             throws IOException {
-        var links = new Links(rows.size(), m);
+        int rows = vectors.values().size();
+        var links = new Links(rows, m);
         var changes =
                 new LinkBuilder.Changes(
-                        IntStream.range(0, rows.size()).toArray(), new boolean[rows.size()]);
-        LinkBuilder.build(links, changes, values(rows), codes, settings, _ -> {}, checkAborted);
+                        IntStream.range(0, rows).toArray(), new boolean[rows]);
+        LinkBuilder.build(links, changes, vectors, settings, _ -> {}, checkAborted);
         return links;
     }
 

@@ -61,11 +61,12 @@ class HardDataIT {
         List<float[]> rows = data.vectors(count, dimension, 1);
         var settings =
                 new LinkBuilder.Settings(
-                        metric, index.graph().efConstruction(), index.graph().alpha(), 2);
+index.graph().efConstruction(), index.graph().alpha(), 2);
         try (GraphCodes codes = BuiltGraph.codes(rows, metric)) {
-            Links links = BuiltGraph.links(rows, codes, index.graph().m(), settings, () -> {});
+            var vectors = new GraphVectors(BuiltGraph.values(rows), metric, codes);
+Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
             assertThat(BuiltGraph.reachable(links)).isEqualTo(count);
-            var graph = new LoadedGraph(links, codes, BuiltGraph.values(rows), () -> {});
+            var graph = new LoadedGraph(links, vectors, () -> {});
             var recalls = new double[KS.length];
             for (float[] query : data.vectors(QUERIES, dimension, 2)) {
                 float[] distances = distances(metric, query, rows);

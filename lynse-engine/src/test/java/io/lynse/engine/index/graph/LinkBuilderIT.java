@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 class LinkBuilderIT {
 
     private static final List<float[]> ROWS = HardData.CLUSTERS.vectors(1_000, 8, 1);
+    private static final GraphVectors VECTORS = new GraphVectors(BuiltGraph.values(ROWS), Metric.L2, null);
 
     @Test
     void graphDoesNotDependOnTheNumberOfThreads() throws IOException {
@@ -42,10 +43,9 @@ class LinkBuilderIT {
         assertThatThrownBy(
                         () ->
                                 BuiltGraph.links(
-                                        ROWS,
-                                        null,
+                                        VECTORS,
                                         4,
-                                        new LinkBuilder.Settings(Metric.L2, 16, 1, 3),
+                                        new LinkBuilder.Settings(16, 1, 3),
                                         () -> {
                                             if (checks.incrementAndGet() == 1_000) throw aborted;
                                         }))
@@ -53,8 +53,8 @@ class LinkBuilderIT {
     }
 
     private static Links build(int m, int beam, float alpha, int threads) throws IOException {
-        var settings = new LinkBuilder.Settings(Metric.L2, beam, alpha, threads);
-        return BuiltGraph.links(ROWS, null, m, settings, () -> {});
+        var settings = new LinkBuilder.Settings(beam, alpha, threads);
+        return BuiltGraph.links(VECTORS, m, settings, () -> {});
     }
 
     private static List<String> lists(Links links) {

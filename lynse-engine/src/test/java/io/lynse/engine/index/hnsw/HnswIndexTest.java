@@ -23,7 +23,7 @@ class HnswIndexTest {
         "hnsw-l2, L2",
         "HNSW-COS, COSINE",
         "HNSW-COSINE, COSINE",
-        "HNSW, IP",
+        "HNSW, IP", "HNSW-L1, L1",
         "hnsw-l2-sq8, L2"
     })
     void hasDefaults(String mode, Metric metric) {
@@ -96,7 +96,7 @@ class HnswIndexTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"FLAT-L2", "FLAT-IP-SQ8", "HNSW-L1", "IVF-IP"})
+            strings = {"FLAT-L2", "FLAT-IP-SQ8", "FLAT-L1", "IVF-IP"})
     void otherModesHaveNoGraph(String mode) {
         assertThat(of(mode, Map.of())).isNull();
     }
