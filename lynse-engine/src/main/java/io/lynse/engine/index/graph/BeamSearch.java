@@ -86,12 +86,6 @@ final class BeamSearch {
         traverse(scorer, level, start, beam, null, Integer.MAX_VALUE, Links.NONE);
     }
 
-    /** Appends nodes that the last search queued but did not expand, up to this many results. */
-    void extendResults(int count) {
-        results = ArrayUtil.grow(results, count);
-        while (resultCount < count && frontier.size() > 0) results[resultCount++] = frontier.pop();
-    }
-
     /**
      * Finds the nearest accepted nodes on level 0. Other nodes are traversed too.
      *

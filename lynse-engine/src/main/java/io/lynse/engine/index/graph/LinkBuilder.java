@@ -27,7 +27,7 @@ import java.util.function.IntConsumer;
  */
 public final class LinkBuilder {
 
-    private static final int RUN = Integer.getInteger("run", 16);
+    private static final int RUN = 8;
     private static final int BATCH_DIVISOR = 48;
     private static final int BATCH_MAX = 512;
     private static final int LEVEL_MAX = 16;

@@ -22,23 +22,26 @@ final class NodeLinker {
     /** The rank of the candidate whose distance the codes must resolve. */
     private static final int RESOLVED_RANK = 3;
 
+    /** Fails every comparison, so a chosen candidate is never eligible again. */
+    private static final float CHOSEN = Float.NaN;
+
     private static final int[] NO_NODES = {};
 
     private final Links links;
     private final int beam;
-    private final int expanded;
     private final float alpha;
     private final BeamSearch search;
     private final VectorScorer precise;
     private final NodeScorer fast;
     private final int[] chosen;
     private long[] candidates = new long[0];
-    private boolean[] rejected = new boolean[0];
+
+    /** For each candidate, its distance from the nearest chosen neighbor, or {@link #CHOSEN}. */
+    private float[] clearances = new float[0];
 
     NodeLinker(Links links, GraphVectors vectors, int beam, float alpha) throws IOException {
         this.links = links;
         this.beam = beam;
-        expanded = beam * Integer.getInteger("ex", 100) / 100;
         this.alpha = alpha;
         search = new BeamSearch(links);
         precise = vectors.newPreciseScorer();
@@ -60,13 +63,12 @@ final class NodeLinker {
         for (int level = highest; level >= 0; level--) {
             NodeScorer scorer = fast;
             scorer.fromNode(node);
-            search.search(scorer, level, start, expanded);
+            search.search(scorer, level, start, beam);
             if (!resolvesResults(scorer)) {
                 scorer = precise;
                 scorer.fromNode(node);
-                search.search(scorer, level, search.descend(scorer, level), expanded);
+                search.search(scorer, level, search.descend(scorer, level), beam);
             }
-            search.extendResults(beam);
             start = BeamSearch.node(search.result(0));
             int count = collectCandidates(scorer, level, node, level == 0 ? peers : NO_NODES);
             lists[level] = Arrays.copyOf(chosen, select(scorer, count, links.capacity(level)));
@@ -92,7 +94,7 @@ final class NodeLinker {
         }
         links.set(level, node, chosen, select(scorer, all.length, links.capacity(level)));
         for (int i = 0; level == 0 && i < all.length; i++) {
-            if (rejected[i]) weakened[BeamSearch.node(candidates[i])] = true;
+            if (!Float.isNaN(clearances[i])) weakened[BeamSearch.node(candidates[i])] = true;
         }
     }
 
@@ -166,10 +168,10 @@ final class NodeLinker {
         Arrays.sort(candidates, 0, others.length);
     }
 
-    /** Chooses among the sorted candidates, marks the others as rejected, and returns the count. */
+    /** Chooses among the sorted candidates, and returns the number chosen. */
     private int select(NodeScorer scorer, int count, int capacity) throws IOException {
-        if (rejected.length < count) rejected = new boolean[candidates.length];
-        Arrays.fill(rejected, 0, count, true);
+        clearances = ArrayUtil.grow(clearances, count);
+        Arrays.fill(clearances, 0, count, Float.POSITIVE_INFINITY);
         int size = selectUnoccluded(scorer, count, 0, capacity, 1);
         return alpha > 1 ? selectUnoccluded(scorer, count, size, capacity, alpha) : size;
     }
@@ -179,16 +181,20 @@ final class NodeLinker {
             throws IOException {
         int size = alreadyChosen;
         for (int i = 0; i < count && size < capacity; i++) {
-            if (!rejected[i]) continue;
-            int candidate = BeamSearch.node(candidates[i]);
-            float bound = BeamSearch.distance(candidates[i]) / factor;
-            scorer.fromNode(candidate);
-            int compared = 0;
-            while (compared < size && scorer.distance(chosen[compared]) >= bound) compared++;
-            if (compared < size) continue;
-            rejected[i] = false;
-            chosen[size++] = candidate;
+            if (!isEligible(i, factor)) continue;
+            clearances[i] = CHOSEN;
+            chosen[size++] = BeamSearch.node(candidates[i]);
+            scorer.fromNode(BeamSearch.node(candidates[i]));
+            for (int later = i + 1; later < count; later++) {
+                if (!isEligible(later, alpha)) continue;
+                float distance = scorer.distance(BeamSearch.node(candidates[later]));
+                clearances[later] = Math.min(clearances[later], distance);
+            }
         }
         return size;
+    }
+
+    private boolean isEligible(int candidate, float factor) {
+        return clearances[candidate] * factor >= BeamSearch.distance(candidates[candidate]);
     }
 }
