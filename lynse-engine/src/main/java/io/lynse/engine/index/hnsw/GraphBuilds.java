@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 public final class GraphBuilds {
 
     /**
-     * A graph build may use a third of the heap. Requests use up to a quarter (see
+     * A graph build may use a quarter of the heap. Requests use another quarter (see
      * docs/reference/limits.md).
      */
-    private static final int HEAP_DIVISOR = 3;
+    private static final int HEAP_DIVISOR = 4;
 
     /** The neighbor lists of loaded graphs may use an eighth of the heap. */
     private static final int LOADED_HEAP_DIVISOR = 8;
@@ -47,7 +47,7 @@ public final class GraphBuilds {
         return ofThisProcess(Long.MAX_VALUE);
     }
 
-    /** Returns an instance that allows a build to use a third of the JVM's maximum heap. */
+    /** Returns an instance that allows a build to use a quarter of the JVM's maximum heap. */
     public static GraphBuilds ofThisProcess(long codeBytesMax) {
         return new GraphBuilds(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, codeBytesMax);
     }

@@ -75,7 +75,7 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
                 for (int i = 0; i < KS.length; i++) {
                     float bound = sorted[KS[i] - 1];
                     long hits =
-                            search(graph, index, query, KS[i], count)
+                            search(graph, index.width(KS[i], 0, graph.beamFactor()), query, KS[i], count)
                                     .filter(row -> distances[row] <= bound)
                                     .limit(KS[i])
                                     .count();
@@ -86,7 +86,8 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
             int lost = 0;
             for (int row = 0; metric != Metric.IP && row < count; row++) {
                 int own = row;
-                if (search(graph, index, rows.get(row), 1, count).noneMatch(hit -> hit == own)) lost++;
+                // The unwidened beam is enough for this.
+                if (search(graph, LoadedGraph.BEAM, rows.get(row), 1, count).noneMatch(hit -> hit == own)) lost++;
             }
             System.out.printf(
                     "%s %s: beam factor %.1f, %d rows lost, recall %s%n",
@@ -101,8 +102,7 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
 
     /** If the graph declines a query, the engine scans, which finds all rows. */
     private static IntStream search(
-            LoadedGraph graph, HnswIndex index, float[] query, int k, int rows) throws IOException {
-        int beam = index.width(k, 0, graph.beamFactor());
+            LoadedGraph graph, int beam, float[] query, int k, int rows) throws IOException {
         int[] found =
                 graph.nearest(query, new LoadedGraph.Limits(beam, k, 0, Integer.MAX_VALUE), null, NO_ROWS);
         return found == null ? IntStream.range(0, rows) : IntStream.of(found);
