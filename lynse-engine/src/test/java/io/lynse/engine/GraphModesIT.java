@@ -1,19 +1,15 @@
 package io.lynse.engine;
 
-import java.util.Arrays;
-import java.util.OptionalDouble;
-import io.lynse.model.Query;
 import static io.lynse.engine.HnswFixture.K;
-
-import io.lynse.model.ElementType;
-
 import static io.lynse.engine.HnswFixture.ROWS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.model.CollectionId;
+import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
+import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
 
 import org.junit.jupiter.api.Tag;
@@ -24,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /** Tests the index modes that share the graph, and the graph's life in memory. */
@@ -45,7 +43,8 @@ class GraphModesIT {
 
             engine.engine().checkpoint();
             engine.reopen();
-            await().atMost(Duration.ofMinutes(1)).until(() -> engine.engine().indexBytes() == loaded);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.engine().indexBytes() == loaded);
             assertThat(engine.engine().indexBuilds().started()).isZero();
 
             engine.drop(id);
@@ -56,7 +55,11 @@ class GraphModesIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({
-        "HAVERSINE, 2", "CORRELATION, 12", "HELLINGER, 12", "WASSERSTEIN, 12", "JENSEN-SHANNON, 12",
+        "HAVERSINE, 2",
+        "CORRELATION, 12",
+        "HELLINGER, 12",
+        "WASSERSTEIN, 12",
+        "JENSEN-SHANNON, 12",
         "CHEBYSHEV, 12"
     })
     void keepsRecallWithOtherMetrics(String metric, int dimension) {
@@ -75,9 +78,11 @@ class GraphModesIT {
             var exact = new Query.Options(K, false, 0, OptionalDouble.of(1e30));
             long found = 0;
             for (float[] query : Arrays.copyOfRange(vectors, ROWS, vectors.length)) {
-                found += EmbeddingSet.overlap(
-                        engine.engine().search(id, HnswFixture.nearest(query, K)).ids(),
-                        engine.engine().search(id, new Query(query, exact)).ids(), K);
+                found +=
+                        EmbeddingSet.overlap(
+                                engine.engine().search(id, HnswFixture.nearest(query, K)).ids(),
+                                engine.engine().search(id, new Query(query, exact)).ids(),
+                                K);
             }
             assertThat(found).isGreaterThanOrEqualTo(95 * K);
         }
@@ -102,13 +107,24 @@ class GraphModesIT {
                 engine.upsert(id, Ids.of(IntStream.of(ids).asLongStream().toArray()), replacements);
                 engine.engine().checkpoint();
                 await().atMost(Duration.ofMinutes(2))
-                        .until(() -> engine.engine().indexBuilds().completed() > builds
-                                && engine.engine().indexState(id).linked() == rows);
+                        .until(
+                                () ->
+                                        engine.engine().indexBuilds().completed() > builds
+                                                && engine.engine().indexState(id).linked() == rows);
             }
             assertThat(fixture.recall(engine, id, Metric.L2)).isGreaterThanOrEqualTo(0.95);
-            assertThat(IntStream.range(0, rows)
-                            .filter(row -> !engine.engine().search(id, HnswFixture.nearest(vectors[row], 1))
-                                    .ids().toList().equals(Ids.of(row).toList())))
+            assertThat(
+                            IntStream.range(0, rows)
+                                    .filter(
+                                            row ->
+                                                    !engine.engine()
+                                                            .search(
+                                                                    id,
+                                                                    HnswFixture.nearest(
+                                                                            vectors[row], 1))
+                                                            .ids()
+                                                            .toList()
+                                                            .equals(Ids.of(row).toList())))
                     .as("rows that their own vector does not find")
                     .isEmpty();
         }

@@ -1,10 +1,5 @@
 package io.lynse.engine;
 
-import io.lynse.wire.v1.EntryType;
-import io.lynse.wire.v1.IndexParameters;
-import io.lynse.wire.v1.IndexSetting;
-import io.lynse.wire.v1.UpdateCollection;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +10,10 @@ import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
 import io.lynse.model.index.Metric;
+import io.lynse.wire.v1.EntryType;
+import io.lynse.wire.v1.IndexParameters;
+import io.lynse.wire.v1.IndexSetting;
+import io.lynse.wire.v1.UpdateCollection;
 
 import java.time.Duration;
 import java.util.OptionalDouble;
@@ -56,7 +55,10 @@ final class HnswFixture {
         var setting = IndexSetting.newBuilder().setMode("DISKANN-L2").setParameters(parameters);
         engine.apply(
                 EntryType.UPDATE_COLLECTION,
-                UpdateCollection.newBuilder().setCollectionId(id.value()).setIndex(setting).build());
+                UpdateCollection.newBuilder()
+                        .setCollectionId(id.value())
+                        .setIndex(setting)
+                        .build());
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> engine.engine().indexBuilds().linked() > 0);
     }

@@ -152,8 +152,8 @@ class HnswIndexIT {
     void buildInterruptedByShutdownCompletesAfterRestart() {
         try (var engine = new TestEngine(directory)) {
             CollectionId id = hnsw.createFilled(engine);
- HnswFixture.startLongBuild(engine, id);
- engine.reopen();
+            HnswFixture.startLongBuild(engine, id);
+            engine.reopen();
             IndexState built = engine.engine().indexBuilt(id).join();
             assertThat(built).isEqualTo(new IndexState(Phase.READY, ROWS, ROWS, null));
         }
@@ -165,8 +165,8 @@ class HnswIndexIT {
         CollectionId id;
         try (var engine = new TestEngine(directory)) {
             id = hnsw.createFilled(engine);
- HnswFixture.startLongBuild(engine, id);
- LiveCopy.of(directory, crashed);
+            HnswFixture.startLongBuild(engine, id);
+            LiveCopy.of(directory, crashed);
         }
         try (var engine = new TestEngine(crashed)) {
             assertThat(engine.engine().indexBuilt(id).join())

@@ -220,7 +220,8 @@ class SmallHeapIT {
                                 + ",\"index_mode\":\"HNSW-L2\",\"params\":{\"m\":512,\"ef_construction\":4}}");
         assertThat(text(rejected))
                 .contains(
-                        "searches remain exact: building a graph of 10000 rows needs about", "-Xmx");
+                        "searches remain exact: building a graph of 10000 rows needs about",
+                        "-Xmx");
         assertThat(rejected.statusCode()).isEqualTo(409);
         String labels = "collection=\"graph\",database=\"d\"";
         String problem = "lynse_index_problem{cause=\"heap\"," + labels + "} 1.0";

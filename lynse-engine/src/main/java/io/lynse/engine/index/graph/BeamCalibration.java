@@ -36,11 +36,7 @@ final class BeamCalibration {
     private BeamCalibration() {}
 
     /** Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. */
-    static double factor(
-            Links links,
-            GraphVectors vectors,
-            int beam,
-            IORunnable checkAborted)
+    static double factor(Links links, GraphVectors vectors, int beam, IORunnable checkAborted)
             throws IOException {
         List<Sample> samples = samples(links, vectors);
         for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
@@ -64,8 +60,7 @@ final class BeamCalibration {
         return factor;
     }
 
-    private static List<Sample> samples(Links links, GraphVectors vectors)
-            throws IOException {
+    private static List<Sample> samples(Links links, GraphVectors vectors) throws IOException {
         var samples = new ArrayList<Sample>();
         FloatVectorValues values = vectors.values().copy();
         var random = new SplittableRandom(links.rows());

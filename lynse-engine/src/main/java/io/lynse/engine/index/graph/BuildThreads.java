@@ -38,10 +38,7 @@ final class BuildThreads implements AutoCloseable {
         executor =
                 Executors.newFixedThreadPool(
                         Math.max(1, linkers.size() - 1),
-                        Thread.ofPlatform()
-                                .daemon()
-                                .name("lynse-graph-build-", 0)
-                                .factory());
+                        Thread.ofPlatform().daemon().name("lynse-graph-build-", 0).factory());
     }
 
     int count() {

@@ -18,11 +18,12 @@ import java.nio.ByteOrder;
  * SIMD operations on the int8 codes of one row, at the CPU's vector width.
  *
  * <p>A row consists of blocks of n words, where n is the number of lanes. Word i of a block holds
- * its components i, n + i, 2n + i and 3n + i, from the highest byte to the lowest. A component is decoded by shifting its byte to the top and
- * converting the whole word to a float. The lower bytes are not masked: they add a known fraction
- * of a step, for which {@link GraphCodes} compensates when it rounds. A component thus costs one
- * shift, one conversion and one multiply-add. The Vector API has no multiply-add for bytes, so
- * integer arithmetic would cost as much, and it would also have to quantize the query.
+ * its components i, n + i, 2n + i and 3n + i, from the highest byte to the lowest. A component is
+ * decoded by shifting its byte to the top and converting the whole word to a float. The lower bytes
+ * are not masked: they add a known fraction of a step, for which {@link GraphCodes} compensates
+ * when it rounds. A component thus costs one shift, one conversion and one multiply-add. The Vector
+ * API has no multiply-add for bytes, so integer arithmetic would cost as much, and it would also
+ * have to quantize the query.
  *
  * <p>The loops call no methods of their own. If C2 did not inline such a call, it would box every
  * vector.

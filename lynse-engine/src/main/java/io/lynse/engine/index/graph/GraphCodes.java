@@ -44,7 +44,8 @@ public final class GraphCodes implements AutoCloseable {
         this.metric = metric;
         this.center = center;
         rowBytes = rowBytes(center.length);
-        MemorySegment memory = HugePages.allocate(arena, bytes(rows, center.length), CACHE_LINE_BYTES);
+        MemorySegment memory =
+                HugePages.allocate(arena, bytes(rows, center.length), CACHE_LINE_BYTES);
         codes = memory.asSlice(0, (long) rows * rowBytes);
         facts = memory.asSlice(codes.byteSize());
     }

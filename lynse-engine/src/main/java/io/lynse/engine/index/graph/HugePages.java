@@ -31,7 +31,8 @@ final class HugePages {
         long start = Math.ceilDiv(memory.address(), PAGE_BYTES) * PAGE_BYTES;
         long length = (memory.address() + bytes - start) / PAGE_BYTES * PAGE_BYTES;
         // Zeroing has mapped small pages. Dropping them lets the first write map huge ones.
-        if (length > 0 && advise(start, length, MADV_HUGEPAGE)) advise(start, length, MADV_DONTNEED);
+        if (length > 0 && advise(start, length, MADV_HUGEPAGE))
+            advise(start, length, MADV_DONTNEED);
         return memory;
     }
 

@@ -1,10 +1,6 @@
 package io.lynse.engine.index.graph;
 
-import io.lynse.model.index.Metric;
-
-import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.IORunnable;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -142,9 +138,9 @@ public final class LinkBuilder {
             for (int level = 0; level < lists[i].length; level++) {
                 for (int neighbor : lists[i][level]) {
                     if (neighbor % shares != share) continue;
- threads.checkAborted();
+                    threads.checkAborted();
 
-                        linker.link(level, neighbor, batch[i], weakened);
+                    linker.link(level, neighbor, batch[i], weakened);
                 }
             }
         }

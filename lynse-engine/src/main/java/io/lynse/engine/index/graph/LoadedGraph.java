@@ -1,6 +1,5 @@
 package io.lynse.engine.index.graph;
 
-import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.IORunnable;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,7 @@ public final class LoadedGraph {
      *
      * @param checkAborted throws to cancel the work
      */
-    public LoadedGraph(
-            Links links, GraphVectors vectors, IORunnable checkAborted)
+    public LoadedGraph(Links links, GraphVectors vectors, IORunnable checkAborted)
             throws IOException {
         this.links = links;
         this.vectors = vectors;

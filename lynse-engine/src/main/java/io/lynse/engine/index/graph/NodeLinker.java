@@ -1,8 +1,5 @@
 package io.lynse.engine.index.graph;
 
-import io.lynse.model.index.Metric;
-
-import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.ArrayUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +133,8 @@ final class NodeLinker {
     private int collectCandidates(NodeScorer scorer, int level, int node, int[] peers)
             throws IOException {
         int[] current = links.contains(node) ? links.neighbors(level, node) : NO_NODES;
-        candidates = ArrayUtil.grow(candidates, search.resultCount() + current.length + peers.length);
+        candidates =
+                ArrayUtil.grow(candidates, search.resultCount() + current.length + peers.length);
         int count = 0;
         for (int rank = 0; rank < search.resultCount(); rank++) {
             long key = search.result(rank);

@@ -1,6 +1,5 @@
 package io.lynse.engine.index.graph;
 
-import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.LongHeap;

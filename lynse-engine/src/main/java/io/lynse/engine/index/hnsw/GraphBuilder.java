@@ -1,7 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.GraphVectors;
-
 import io.lynse.engine.index.graph.LinkBuilder;
 import io.lynse.engine.index.graph.Links;
 
@@ -72,7 +71,7 @@ final class GraphBuilder {
             LinkBuilder.build(
                     links,
                     new LinkBuilder.Changes(nodes, weakened),
-new GraphVectors(vectors, spec.metric(), lease == null ? null : lease.codes()),
+                    new GraphVectors(vectors, spec.metric(), lease == null ? null : lease.codes()),
                     settings,
                     linked -> progress.accept(rows - nodes.length + linked),
                     merge::checkAborted);

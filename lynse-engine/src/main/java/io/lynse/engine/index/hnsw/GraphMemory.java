@@ -1,8 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.engine.index.graph.GraphVectors;
-
 import io.lynse.engine.index.graph.GraphCodes;
+import io.lynse.engine.index.graph.GraphVectors;
 import io.lynse.engine.index.graph.Links;
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.index.kernels.ScanKernels;
@@ -26,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Loads stored graphs into memory, within two budgets per process: one for the off-heap codes, and
  * one for the neighbor lists on the heap. A loaded graph belongs to its {@link GraphReader}, and is
- * freed when Lucene closes the segment's core. {@link GraphSearch} has a fallback for the graphs that are not loaded.
- * Thread-safe.
+ * freed when Lucene closes the segment's core. {@link GraphSearch} has a fallback for the graphs
+ * that are not loaded. Thread-safe.
  */
 final class GraphMemory {
 
@@ -100,7 +99,10 @@ final class GraphMemory {
         long bytes = codeBytes(spec, vectors.size(), vectors.dimension());
         if (!reserve(bytes, heap)) return null;
         try {
-            return new Lease(bytes == 0 ? null : GraphCodes.of(vectors, spec.metric(), checkAborted), bytes, heap);
+            return new Lease(
+                    bytes == 0 ? null : GraphCodes.of(vectors, spec.metric(), checkAborted),
+                    bytes,
+                    heap);
         } catch (IOException | RuntimeException | Error failure) {
             release(bytes, heap);
             throw failure;
@@ -121,7 +123,9 @@ final class GraphMemory {
         if (graph == null || !graph.tryBeginLoad(this)) return;
         int rows = segment.maxDoc();
         int dimension = segment.getFieldInfos().fieldInfo(RowDocument.VECTOR).getVectorDimension();
-        if (!fits(codeBytes(graph.spec(), rows, dimension), Links.heapBytes(rows, graph.spec().m()))) {
+        if (!fits(
+                codeBytes(graph.spec(), rows, dimension),
+                Links.heapBytes(rows, graph.spec().m()))) {
             graph.cancelLoad();
             return;
         }
@@ -166,7 +170,7 @@ final class GraphMemory {
             }
             Links links = graph.readLinks(checkAborted);
             var rows = new GraphVectors(vectors, graph.spec().metric(), lease.codes);
- graph.completeLoad(new LoadedGraph(links, rows, checkAborted), lease);
+            graph.completeLoad(new LoadedGraph(links, rows, checkAborted), lease);
             lease = null;
         } catch (MergePolicy.MergeAbortedException aborted) {
             graph.cancelLoad();

@@ -1,7 +1,6 @@
 package io.lynse.engine.index.hnsw;
 
 import io.lynse.engine.index.graph.GraphCodes;
-
 import io.lynse.engine.index.graph.LoadedGraph;
 import io.lynse.engine.row.RowDocument;
 import io.lynse.model.index.Metric;

@@ -1,8 +1,7 @@
 package io.lynse.engine.index.hnsw;
 
-import io.lynse.engine.index.graph.GraphCodes;
-
 import io.lynse.engine.index.StreamingVectorsWriter;
+import io.lynse.engine.index.graph.GraphCodes;
 import io.lynse.engine.index.half.HalfFlatFormat;
 import io.lynse.model.CollectionSpec;
 import io.lynse.model.ElementType;

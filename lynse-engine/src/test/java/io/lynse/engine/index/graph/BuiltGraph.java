@@ -4,7 +4,6 @@ import io.lynse.model.index.Metric;
 
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.IORunnable;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -26,16 +25,12 @@ final class BuiltGraph {
     }
 
     static Links links(
-            GraphVectors vectors,
-            int m,
-            LinkBuilder.Settings settings,
-            IORunnable checkAborted)
+            GraphVectors vectors, int m, LinkBuilder.Settings settings, IORunnable checkAborted)
             throws IOException {
         int rows = vectors.values().size();
         var links = new Links(rows, m);
         var changes =
-                new LinkBuilder.Changes(
-                        IntStream.range(0, rows).toArray(), new boolean[rows]);
+                new LinkBuilder.Changes(IntStream.range(0, rows).toArray(), new boolean[rows]);
         LinkBuilder.build(links, changes, vectors, settings, _ -> {}, checkAborted);
         return links;
     }

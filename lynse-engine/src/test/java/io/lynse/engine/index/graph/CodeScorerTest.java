@@ -15,8 +15,13 @@ class CodeScorerTest {
 
     @ParameterizedTest
     @CsvSource({
-        "IP, 7, 1", "IP, 130, 1e15", "L2, 1, 1", "L2, 64, 1e-15", "L2, 385, 1e15",
-        "COSINE, 33, 1e30", "COSINE, 384, 1e-30"
+        "IP, 7, 1",
+        "IP, 130, 1e15",
+        "L2, 1, 1",
+        "L2, 64, 1e-15",
+        "L2, 385, 1e15",
+        "COSINE, 33, 1e30",
+        "COSINE, 384, 1e-30"
     })
     void distancesAreCloseToThoseOfTheFullVectors(Metric metric, int dimension, float scale)
             throws IOException {

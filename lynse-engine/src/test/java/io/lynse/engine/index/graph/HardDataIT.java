@@ -32,7 +32,11 @@ class HardDataIT {
     private static final int[] NO_ROWS = {};
 
     @ParameterizedTest
-    @CsvSource({"SKEWED_LENGTHS, HNSW-IP", "TIGHT_CLUSTERS, HNSW-L2", "OUTLIER_COMPONENTS, HNSW-L2"})
+    @CsvSource({
+        "SKEWED_LENGTHS, HNSW-IP",
+        "TIGHT_CLUSTERS, HNSW-L2",
+        "OUTLIER_COMPONENTS, HNSW-L2"
+    })
     void keepsRecall(HardData data, String mode) throws IOException {
         assertRecall(data, mode, 3_000, 24);
     }
@@ -60,11 +64,10 @@ class HardDataIT {
         Metric metric = index.graph().metric();
         List<float[]> rows = data.vectors(count, dimension, 1);
         var settings =
-                new LinkBuilder.Settings(
-index.graph().efConstruction(), index.graph().alpha(), 2);
+                new LinkBuilder.Settings(index.graph().efConstruction(), index.graph().alpha(), 2);
         try (GraphCodes codes = BuiltGraph.codes(rows, metric)) {
             var vectors = new GraphVectors(BuiltGraph.values(rows), metric, codes);
-Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
+            Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
             assertThat(BuiltGraph.reachable(links)).isEqualTo(count);
             var graph = new LoadedGraph(links, vectors, () -> {});
             var recalls = new double[KS.length];
@@ -75,7 +78,12 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
                 for (int i = 0; i < KS.length; i++) {
                     float bound = sorted[KS[i] - 1];
                     long hits =
-                            search(graph, index.width(KS[i], 0, graph.beamFactor()), query, KS[i], count)
+                            search(
+                                            graph,
+                                            index.width(KS[i], 0, graph.beamFactor()),
+                                            query,
+                                            KS[i],
+                                            count)
                                     .filter(row -> distances[row] <= bound)
                                     .limit(KS[i])
                                     .count();
@@ -87,11 +95,15 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
             for (int row = 0; metric != Metric.IP && row < count; row++) {
                 int own = row;
                 // The unwidened beam is enough for this.
-                if (search(graph, LoadedGraph.BEAM, rows.get(row), 1, count).noneMatch(hit -> hit == own)) lost++;
+                if (search(graph, LoadedGraph.BEAM, rows.get(row), 1, count)
+                        .noneMatch(hit -> hit == own)) lost++;
             }
             System.out.printf(
                     "%s %s: beam factor %.1f, %d rows lost, recall %s%n",
-                    data, mode, graph.beamFactor(), lost,
+                    data,
+                    mode,
+                    graph.beamFactor(),
+                    lost,
                     Arrays.stream(recalls).mapToObj("%.3f"::formatted).toList());
             assertThat(Arrays.stream(recalls).boxed())
                     .as("recall at k = %s", Arrays.toString(KS))
@@ -101,10 +113,14 @@ Links links = BuiltGraph.links(vectors, index.graph().m(), settings, () -> {});
     }
 
     /** If the graph declines a query, the engine scans, which finds all rows. */
-    private static IntStream search(
-            LoadedGraph graph, int beam, float[] query, int k, int rows) throws IOException {
+    private static IntStream search(LoadedGraph graph, int beam, float[] query, int k, int rows)
+            throws IOException {
         int[] found =
-                graph.nearest(query, new LoadedGraph.Limits(beam, k, 0, Integer.MAX_VALUE), null, NO_ROWS);
+                graph.nearest(
+                        query,
+                        new LoadedGraph.Limits(beam, k, 0, Integer.MAX_VALUE),
+                        null,
+                        NO_ROWS);
         return found == null ? IntStream.range(0, rows) : IntStream.of(found);
     }
 

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 class LinkBuilderIT {
 
     private static final List<float[]> ROWS = HardData.CLUSTERS.vectors(1_000, 8, 1);
-    private static final GraphVectors VECTORS = new GraphVectors(BuiltGraph.values(ROWS), Metric.L2, null);
+    private static final GraphVectors VECTORS =
+            new GraphVectors(BuiltGraph.values(ROWS), Metric.L2, null);
 
     @Test
     void graphDoesNotDependOnTheNumberOfThreads() throws IOException {
