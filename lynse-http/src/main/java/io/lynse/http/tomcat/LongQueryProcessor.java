@@ -56,6 +56,7 @@ final class LongQueryProcessor implements Processor {
     @Override
     public SocketState process(SocketWrapperBase<?> socket, SocketEvent event) throws IOException {
         if (event != SocketEvent.OPEN_READ) return tomcat.process(socket, event);
+        var slice = new TimeSlice(System::nanoTime);
         while (true) {
             if (!delegated) {
                 if (!readThroughQuery(socket)) {
@@ -63,6 +64,7 @@ final class LongQueryProcessor implements Processor {
                     // pool.
                     return buffer(socket).hasRemaining() ? SocketState.LONG : SocketState.OPEN;
                 }
+                slice.pauseIfExpired();
                 delegate(socket);
             }
             SocketState state = tomcat.process(socket, event);
