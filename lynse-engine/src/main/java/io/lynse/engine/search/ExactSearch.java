@@ -58,12 +58,32 @@ final class ExactSearch {
      * @param requests requests with the same metric, and a k of at least 1
      * @return the hits by request and query, best first
      */
-    List<List<List<TopRows.Hit>>> run(List<SearchRequest> requests) throws IOException {
+    List<List<List<TopRows.Hit>>> run(List<ViewSearch> requests) throws IOException {
+        return finish(searchIndexes(requests));
+    }
+
+    /**
+     * Runs a request that is expected to be short. Returns null instead if its index leaves a long
+     * scan, as for a zero query.
+     */
+    @Nullable List<List<TopRows.Hit>> runIfShort(ViewSearch request) throws IOException {
+        PendingScans pending = searchIndexes(List.of(request));
+        return request.areShort(pending.passes) ? finish(pending).getFirst() : null;
+    }
+
+    /**
+     * @param first the first request, whose metric and index all requests have
+     * @param passes the scans that remain, grouped by their vectors
+     */
+    private record PendingScans(
+            ViewSearch first, List<List<QueryScan>> scansByRequest, List<List<PartScan>> passes) {}
+
+    private static PendingScans searchIndexes(List<ViewSearch> requests) throws IOException {
         Metric metric = requests.getFirst().metric();
         var scansByRequest = new ArrayList<List<QueryScan>>(requests.size());
         var passes = new ArrayList<List<PartScan>>();
         var passesByVectors = new IdentityHashMap<Object, List<PartScan>>(4);
-        for (SearchRequest request : requests) {
+        for (ViewSearch request : requests) {
             var scans = new ArrayList<QueryScan>(request.queries().size());
             for (float[] query : request.queries()) {
                 scans.add(new QueryScan(metric, query, request.options()));
@@ -84,14 +104,18 @@ final class ExactSearch {
                 }
             }
         }
-        for (List<PartScan> pass : passes) {
+        return new PendingScans(requests.getFirst(), scansByRequest, passes);
+    }
+
+    private List<List<List<TopRows.Hit>>> finish(PendingScans pending) throws IOException {
+        for (List<PartScan> pass : pending.passes) {
             scan(
                     pass,
-                    () -> quantized(pass.getFirst().part(), requests.getFirst().index()),
-                    metric);
+                    () -> quantized(pass.getFirst().part(), pending.first.index()),
+                    pending.first.metric());
         }
-        var found = new ArrayList<List<List<TopRows.Hit>>>(requests.size());
-        for (List<QueryScan> scans : scansByRequest) {
+        var found = new ArrayList<List<List<TopRows.Hit>>>(pending.scansByRequest.size());
+        for (List<QueryScan> scans : pending.scansByRequest) {
             var hits = new ArrayList<List<TopRows.Hit>>(scans.size());
             for (QueryScan scan : scans) hits.add(scan.bestFirst());
             found.add(hits);
@@ -218,7 +242,7 @@ final class ExactSearch {
 
     private int workersMax(List<PartScan> pass) {
         for (PartScan each : pass) {
-            if (each.scan().k() > SearchRequest.SHARED_K_MAX) return 1;
+            if (each.scan().k() > ViewSearch.SHARED_K_MAX) return 1;
         }
         return 1 + pool.idleThreads();
     }

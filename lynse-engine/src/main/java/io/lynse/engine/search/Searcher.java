@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
@@ -87,7 +88,7 @@ public final class Searcher {
         }
         view.recordScan(queries.length);
         var request =
-                new SearchRequest(
+                new ViewSearch(
                         view,
                         SearchedPart.of(filteredRows),
                         metric,
@@ -96,7 +97,10 @@ public final class Searcher {
                         options,
                         memory,
                         deadline);
-        if (request.isShort()) return pool.invokeShort(() -> run(request));
+        if (request.isShort()) {
+            Optional<List<Hits>> found = pool.invokeShort(() -> runIfShort(request));
+            if (found.isPresent()) return found.get();
+        }
         if (request.isSharable() && queries.length < SharedScans.QUERIES_MAX) {
             return sharedScans.search(request);
         }
@@ -164,12 +168,23 @@ public final class Searcher {
         return Math.min(rows, view.counts().live());
     }
 
-    private List<Hits> runQueued(SearchRequest request) throws IOException {
+    private Optional<List<Hits>> runIfShort(ViewSearch request) throws IOException {
+        return request.view()
+                .runRetained(
+                        () -> {
+                            List<List<TopRows.Hit>> found = exact.runIfShort(request);
+                            return found == null
+                                    ? Optional.empty()
+                                    : Optional.of(hits(request, found));
+                        });
+    }
+
+    private List<Hits> runQueued(ViewSearch request) throws IOException {
         if (request.deadline().passed()) throw deadlineExceeded();
         return run(request);
     }
 
-    private List<Hits> run(SearchRequest request) throws IOException {
+    private List<Hits> run(ViewSearch request) throws IOException {
         return request.view()
                 .runRetained(() -> hits(request, exact.run(List.of(request)).getFirst()));
     }
@@ -182,8 +197,7 @@ public final class Searcher {
     }
 
     /** Returns the result of each query of a request. */
-    static List<Hits> hits(SearchRequest request, List<List<TopRows.Hit>> found)
-            throws IOException {
+    static List<Hits> hits(ViewSearch request, List<List<TopRows.Hit>> found) throws IOException {
         var results = new ArrayList<Hits>(found.size());
         for (List<TopRows.Hit> best : found) {
             results.add(

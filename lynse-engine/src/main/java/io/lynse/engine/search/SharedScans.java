@@ -35,7 +35,7 @@ final class SharedScans {
     }
 
     /** Runs a request on the pool and returns one result per query. */
-    List<Hits> search(SearchRequest request) {
+    List<Hits> search(ViewSearch request) {
         var scan = new QueuedScan(request);
         pool.execute(scan);
         return pool.await(scan.result);
@@ -43,12 +43,12 @@ final class SharedScans {
 
     private final class QueuedScan implements Runnable {
 
-        private final SearchRequest request;
+        private final ViewSearch request;
         private final Object vectors;
         private final Metric metric;
         private final CompletableFuture<List<Hits>> result = new CompletableFuture<>();
 
-        QueuedScan(SearchRequest request) {
+        QueuedScan(ViewSearch request) {
             this.request = request;
             this.vectors = request.largestVectors();
             this.metric = request.metric();

@@ -129,7 +129,7 @@ class SharedScansIT {
         ReadView after = view();
         var threshold =
                 OptionalDouble.of(metric == Metric.L2 ? 90 : metric == Metric.IP ? 20 : 0.7);
-        List<SearchRequest> requests =
+        List<ViewSearch> requests =
                 List.of(
                         request(FilteredRows.all(before), metric, TEN, 1),
                         request(FilteredRows.all(after), metric, TEN, 2),
@@ -152,17 +152,17 @@ class SharedScansIT {
 
     @Test
     void aFailedRequestDoesNotFailTheOthers() throws IOException {
-        SearchRequest good = request(FilteredRows.all(view()), Metric.IP, TEN, 1);
+        ViewSearch good = request(FilteredRows.all(view()), Metric.IP, TEN, 1);
         var late =
                 with(good, good.queries(), good.memory(), Deadline.after(Duration.ofSeconds(-1)));
         var breaksThePass = with(good, List.of(new float[1]), good.memory(), good.deadline());
         var none = new MemoryBudget("heap", 1);
-        SearchRequest withFields =
+        ViewSearch withFields =
                 request(FilteredRows.all(view()), Metric.IP, new Query.Options(1_000, true, 0), 1);
         var overBudget =
                 with(withFields, good.queries(), new RequestMemory(none, none), good.deadline());
 
-        for (SearchRequest bad : List.of(late, breaksThePass, overBudget)) {
+        for (ViewSearch bad : List.of(late, breaksThePass, overBudget)) {
             List<CompletableFuture<List<Hits>>> results =
                     runQueued(quantized, List.of(bad, good, withFields));
 
@@ -179,12 +179,32 @@ class SharedScansIT {
                                         .isInstanceOf(LynseError.DeadlineExceeded.class));
     }
 
+    @Test
+    void aShortSearchIsAbandonedIfItsIndexLeavesALongScan() throws IOException {
+        var exact = new ExactSearch(pool, ScanKernels.best(), quantized);
+        ViewSearch exactRequest = request(FilteredRows.all(view()), Metric.IP, TEN, 200);
+        ApproximateIndex findsNothing = (_, _, _, _, _) -> null;
+        var request =
+                new ViewSearch(
+                        exactRequest.view(),
+                        exactRequest.parts(),
+                        Metric.IP,
+                        findsNothing,
+                        exactRequest.queries(),
+                        TEN,
+                        exactRequest.memory(),
+                        exactRequest.deadline());
+
+        assertThat(exact.runIfShort(request)).isNull();
+        assertThat(exact.runIfShort(request.withQueries(0, 1))).hasSize(1);
+    }
+
     /** The batches are large enough for several threads. */
     @ParameterizedTest(name = "{0}, quantized: {1}")
     @CsvSource({"IP, true, 90", "COSINE, false, 40", "L1, false, 5"})
     void idleThreadsDoNotChangeTheResults(Metric metric, boolean quantize, int queries)
             throws IOException {
-        SearchRequest request = request(everyNth(view(), 2), metric, TEN, queries);
+        ViewSearch request = request(everyNth(view(), 2), metric, TEN, queries);
         try (var idle = new ComputePool(3, 8)) {
             var exact = new ExactSearch(idle, ScanKernels.best(), quantize ? quantized : disabled);
 
@@ -196,14 +216,14 @@ class SharedScansIT {
      * Queues the requests in order, and verifies that the first takes all others from the queue.
      */
     private List<CompletableFuture<List<Hits>>> runQueued(
-            QuantizedVectorCache cache, List<SearchRequest> requests) {
+            QuantizedVectorCache cache, List<ViewSearch> requests) {
         var shared = new SharedScans(pool, new ExactSearch(pool, ScanKernels.best(), cache));
         var blocker = new Semaphore(0);
         var results = new ArrayList<CompletableFuture<List<Hits>>>();
         var queuedAfterFirst = new CompletableFuture<Integer>();
         pool.execute(blocker::acquireUninterruptibly);
         awaitQueued(0);
-        for (SearchRequest request : requests) {
+        for (ViewSearch request : requests) {
             int queued = pool.queued().size();
             results.add(
                     CompletableFuture.supplyAsync(
@@ -224,7 +244,7 @@ class SharedScansIT {
 
     private record Scored(RowId id, float score) {}
 
-    private static void assertExact(SearchRequest request, List<Hits> results) throws IOException {
+    private static void assertExact(ViewSearch request, List<Hits> results) throws IOException {
         assertThat(results).hasSameSizeAs(request.queries());
         Metric metric = request.metric();
         OptionalDouble threshold = request.options().threshold();
@@ -254,9 +274,9 @@ class SharedScansIT {
         }
     }
 
-    private SearchRequest request(
+    private ViewSearch request(
             FilteredRows rows, Metric metric, Query.Options options, int queries) {
-        return new SearchRequest(
+        return new ViewSearch(
                 rows.view(),
                 SearchedPart.of(rows),
                 metric,
@@ -267,9 +287,9 @@ class SharedScansIT {
                 Deadline.after(Duration.ofHours(1)));
     }
 
-    private static SearchRequest with(
-            SearchRequest base, List<float[]> queries, RequestMemory memory, Deadline deadline) {
-        return new SearchRequest(
+    private static ViewSearch with(
+            ViewSearch base, List<float[]> queries, RequestMemory memory, Deadline deadline) {
+        return new ViewSearch(
                 base.view(),
                 base.parts(),
                 base.metric(),

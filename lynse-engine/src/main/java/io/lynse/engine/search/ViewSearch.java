@@ -19,7 +19,7 @@ import java.util.List;
  * @param parts the parts of the view, with the rows that may be returned
  * @param index selects the candidates, or null to scan all rows
  */
-record SearchRequest(
+record ViewSearch(
         ReadView view,
         List<SearchedPart> parts,
         Metric metric,
@@ -55,6 +55,16 @@ record SearchRequest(
         return cost * queries.size() <= (index == null ? SHORT_SCAN_COST : SHORT_INDEX_COST);
     }
 
+    /** Returns whether the scans that the index did not replace are short. */
+    boolean areShort(List<List<PartScan>> passes) {
+        double cost = 0;
+        for (List<PartScan> pass : passes) {
+            SearchedPart part = pass.getFirst().part();
+            cost += (double) part.scanCost() * pass.size() * view.dimension() * componentCost(part);
+        }
+        return cost <= SHORT_INDEX_COST;
+    }
+
     /** Returns whether most of the work is a scan that other requests can share. */
     boolean isSharable() {
         return index == null && ScanOptions.supports(metric) && options.k() <= SHARED_K_MAX;
@@ -68,8 +78,8 @@ record SearchRequest(
                 .vectorsKey();
     }
 
-    SearchRequest withQueries(int from, int to) {
-        return new SearchRequest(
+    ViewSearch withQueries(int from, int to) {
+        return new ViewSearch(
                 view, parts, metric, index, queries.subList(from, to), options, memory, deadline);
     }
 
