@@ -16,7 +16,7 @@ import java.util.Map;
  * depends only on the encoded sizes, which do not depend on the events' times. Not thread-safe.
  */
 final class PartBuilder {
-    /** A part ends when it exceeds this size, so request memory places it outside the heap. */
+    /** A part ends when it exceeds this size, so request memory can place it outside the heap. */
     private static final int PART_BYTES = RequestMemory.HEAP_BLOCK_BYTES_MAX;
 
     /** An upper bound: a writer leaves the end of a block unused if the next text does not fit. */
