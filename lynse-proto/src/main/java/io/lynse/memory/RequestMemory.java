@@ -88,18 +88,21 @@ public final class RequestMemory implements AutoCloseable {
             throw new LynseException(new LynseError.PayloadTooLarge(bytes, BLOCK_BYTES_MAX));
         }
         MemoryBudget.Share share = offHeap;
-        if (share == null || belongsOnHeap(bytes)) {
+        if (share == null || belongsOnHeap(bytes, share.budget())) {
             countHeap(bytes);
             return ByteBuffer.allocate((int) bytes).order(ByteOrder.LITTLE_ENDIAN);
         }
         return whileRetained(() -> allocateOffHeap(bytes, share));
     }
 
-    private boolean belongsOnHeap(long bytes) {
+    private boolean belongsOnHeap(long bytes, MemoryBudget offHeapBudget) {
         if (bytes <= HEAP_BLOCK_BYTES_MAX || heap == null) return true;
         MemoryBudget budget = heap.budget();
+        // A small off-heap budget must still limit the blocks that would otherwise count against
+        // it.
+        long smallerBudget = Math.min(budget.bytesMax(), offHeapBudget.bytesMax());
         return bytes <= MEDIUM_BLOCK_BYTES_MAX
-                && budget.usedBytes() + bytes <= budget.bytesMax() / MEDIUM_BUDGET_DIVISOR;
+                && budget.usedBytes() + bytes <= smallerBudget / MEDIUM_BUDGET_DIVISOR;
     }
 
     private ByteBuffer allocateOffHeap(long bytes, MemoryBudget.Share share) {

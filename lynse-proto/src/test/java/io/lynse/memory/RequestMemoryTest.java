@@ -92,13 +92,22 @@ class RequestMemoryTest {
     @Test
     void mediumBlocksUseAtMostAQuarterOfTheHeapBudget() {
         var ampleHeap = new MemoryBudget("on the heap", 32 << 20);
-        try (var request = new RequestMemory(ampleHeap, offHeap)) {
+        try (var request = new RequestMemory(ampleHeap, MemoryBudget.unlimited())) {
             assertThat(request.allocate((4 << 20) + 1).isDirect()).isTrue();
             assertThat(request.allocate(4 << 20).isDirect()).isFalse();
             assertThat(request.allocate(3 << 20).isDirect()).isFalse();
             assertThat(request.allocate(2 << 20).isDirect()).isTrue();
             assertThat(ampleHeap.usedBytes()).isEqualTo(7 << 20);
         }
-        assertThat(ampleHeap.usedBytes() + offHeap.usedBytes()).isZero();
+        assertThat(ampleHeap.usedBytes()).isZero();
+    }
+
+    @Test
+    void smallOffHeapBudgetLimitsMediumBlocks() {
+        try (var request =
+                new RequestMemory(MemoryBudget.unlimited(), new MemoryBudget("outside", 4 << 20))) {
+            assertThat(request.allocate(3 << 20).isDirect()).isTrue();
+            assertThatThrownBy(() -> request.allocate(3 << 20)).isInstanceOf(LynseException.class);
+        }
     }
 }
