@@ -152,28 +152,6 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-antrun-plugin</artifactId>
-          <executions>
-            <!--
-              Creates the CDS archive after the jar is repackaged. The archive halves the startup time of bin/lynse.
-            -->
-            <execution>
-              <id>prepare-start</id>
-              <phase>none</phase> <!-- Each service binds it to the package phase. -->
-              <goals><goal>run</goal></goals>
-              <configuration>
-                <target>
-                  <exec executable="${maven.multiModuleProjectDirectory}/bin/lynse" osfamily="unix" failonerror="true">
-                    <arg value="prepare"/>
-                    <arg value="${project.artifactId}"/>
-                  </exec>
-                </target>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>

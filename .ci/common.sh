@@ -92,6 +92,13 @@ mvn_prebuilt() {
   JAVA_HOME=$jdk mvn -Pprebuilt -Dlynse.test.forks="${LYNSE_TEST_FORKS:-2}" "$@"
 }
 
+# The build continues without the AOT caches, and the JVM ignores an unusable one. AOTMode=on makes that an error.
+check_aot_caches() {
+  ls lynse-{shard-service,coordinator-service,node}/target/start/release || return 1
+  local -x LYNSE_JAVA_OPTS=-XX:AOTMode=on
+  bin/lynse serve --version && bin/lynse serve --role coordinator --version && bin/lynse server --version
+}
+
 # run_failsafe PROFILE: checks the results after all modules have run, so that one failure does not hide others.
 # The packages with the longest tests sort last. Starting with them keeps both JVMs busy until the end.
 run_failsafe() {

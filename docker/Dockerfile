@@ -14,7 +14,7 @@ FROM ${PREBUILT_IMAGE:-$MAVEN_IMAGE} AS jars
 ARG PREBUILT_JARS
 WORKDIR /src
 COPY . .
-# The antrun plugin only creates the class archives of bin/lynse. The service stage creates the image's own archive.
+# The antrun plugin only creates the AOT caches of bin/lynse. The service stage creates the image's own archive.
 RUN case "$PREBUILT_JARS" in \
       '') rm -rf lynse-*/target && \
           mvn -Dmaven.test.skip -Dmaven.antrun.skip \
@@ -44,8 +44,8 @@ COPY --from=layers /work/layers/snapshot-dependencies/ ./
 COPY --from=layers /work/layers/application/ ./
 COPY docker/${SERVICE}.options ./jvm.options
 # Starts the service once to create a class data sharing (CDS) archive, which halves the startup time. The exit status
-# of this run is ignored. Unlike `bin/lynse prepare`, the shard image's run does not exercise a shard group member's code,
-# because the additional classes would make the image too large. An equal node forms a cluster of one.
+# of this run is ignored. The AOT cache of `bin/lynse prepare` would make the image too large. An equal node forms a
+# cluster of one.
 # The archive is valid only for the options that created it, and it extends the base JVM's archive. If no archive can be
 # created, the service starts without one.
 RUN set -- --role single; port=0; \

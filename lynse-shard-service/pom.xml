@@ -36,11 +36,6 @@
         <configuration><mainClass>io.lynse.shard.app.ShardMain</mainClass></configuration>
         <executions><execution><id>repackage</id><goals><goal>repackage</goal></goals></execution></executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>prepare-start</id><phase>package</phase></execution></executions>
-      </plugin>
     </plugins>
   </build>
 </project>

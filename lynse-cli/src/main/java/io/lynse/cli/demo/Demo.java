@@ -149,9 +149,13 @@ final class Demo {
                 if (seconds > STARTUP_TIMEOUT.toSeconds()) {
                     throw new CommandFailedException(
                             cluster.describe(
-                                    waiting.getFirst(), "is not ready after " + seconds + " s"));
+                                    waiting.getLast(), "is not ready after " + seconds + " s"));
                 }
-                waiting.removeIf(node -> probes.get(plan.nodes().indexOf(node)).isReady());
+                // Failed probes take CPU from the starting nodes, so only one node is probed at a
+                // time. The coordinator is first in the list, and becomes ready last.
+                while (!waiting.isEmpty() && probes.get(waiting.size() - 1).isReady()) {
+                    waiting.removeLast();
+                }
                 progress.update(
                         "Starting "
                                 + all

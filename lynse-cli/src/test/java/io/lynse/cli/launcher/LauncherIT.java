@@ -38,7 +38,9 @@ class LauncherIT {
     static final String CLI = "lynse-cli";
     static final String BENCH = "lynse-bench";
     static final List<String> TOOLS =
-            List.of("awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch");
+            List.of(
+                    "awk", "tr", "dirname", "grep", "find", "head", "cat", "rm", "env", "touch",
+                    "mkdir");
 
     @TempDir Path directory;
 
@@ -338,35 +340,53 @@ class LauncherIT {
     }
 
     @Test
-    void usesClassArchiveOnlyIfItMatchesTheJar() throws Exception {
-        Path archive = startDirectory(SHARD).resolve("classes.jsa");
-        Files.createDirectories(startDirectory(SHARD));
-        Files.writeString(archive, "archive");
+    void usesAotCacheOnlyIfItMatchesTheJar() throws Exception {
+        Path cache = createCache(SHARD);
         // The jar was replaced by a newer version, or by an older one.
         for (int seconds : new int[] {-60, 60}) {
             Files.setLastModifiedTime(
-                    archive,
+                    cache,
                     FileTime.fromMillis(
                             Files.getLastModifiedTime(jar(SHARD)).toMillis() + 1000L * seconds));
-            RunResult other = run(home.resolve("bin/lynse"), Map.of(), List.of("serve"));
-            assertThat(other.out)
-                    .containsSubsequence("-jar", jar(SHARD).toString())
-                    .doesNotContain("-XX:SharedArchiveFile=" + archive);
+            assertStartsUnprepared(SHARD, "serve");
         }
 
-        Files.setLastModifiedTime(archive, Files.getLastModifiedTime(jar(SHARD)));
+        Files.setLastModifiedTime(cache, Files.getLastModifiedTime(jar(SHARD)));
         RunResult prepared =
                 run(home.resolve("bin/lynse"), Map.of(), List.of("serve", "--port", "1"));
         assertThat(prepared.out)
                 .containsSubsequence(
-                        "-XX:SharedArchiveFile=" + archive,
+                        "-XX:+EnableVectorSupport",
+                        "-XX:AOTCache=" + cache,
+                        "-Xbootclasspath/a:" + cache.resolveSibling("vector-api.jar"),
                         "-jar",
-                        startDirectory(SHARD).resolve("app.jar").toString(),
+                        cache.resolveSibling("app.jar").toString(),
                         "--port",
-                        "1");
+                        "1")
+                .doesNotContain("jdk.incubator.vector");
         assertThat(prepared.out.getLast())
                 .as("the launcher is replaced by the JVM")
                 .isEqualTo("pid " + prepared.pid);
+    }
+
+    @Test
+    void ignoresTheAotCacheOfAnotherJdk() throws Exception {
+        createCache(NODE);
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.4\"\n");
+        assertStartsUnprepared(NODE, "server");
+    }
+
+    @Test
+    void omitsTheAotCacheIfTheUsersOptionsConflictWithIt() throws Exception {
+        Path cache = createCache(SHARD);
+        RunResult result =
+                run(
+                        home.resolve("bin/lynse"),
+                        Map.of("LYNSE_JAVA_OPTS", "-Xshare:off"),
+                        List.of("serve"));
+        assertThat(result.out)
+                .contains("-Xbootclasspath/a:" + cache.resolveSibling("vector-api.jar"))
+                .doesNotContain("-XX:AOTCache=" + cache);
     }
 
     @Test
@@ -377,9 +397,10 @@ class LauncherIT {
                 """
                 for word in "$@"; do
                   echo "$word"
-                  case $word in -XX:ArchiveClassesAtExit=*) echo archive >"${word#*=}" ;; esac
-                  [ "${before:-}" != --destination ] || /bin/mkdir -p "$word"
-                  before=$word
+                  case $word in
+                    lynse-*) echo cache >"$home/$word/target/start/app.aot" ;;
+                    /*) home=$word ;;
+                  esac
                 done
                 echo "key ${LYNSE_API_KEY:-none}"
                 """);
@@ -389,36 +410,46 @@ class LauncherIT {
                         Map.of("LYNSE_API_KEY", "secret"),
                         List.of("prepare", COORDINATOR));
         assertThat(result.code).as(result.err).isZero();
-        assertThat(Files.getLastModifiedTime(startDirectory(COORDINATOR).resolve("classes.jsa")))
-                .isEqualTo(Files.getLastModifiedTime(jar(COORDINATOR)));
-        assertThat(Files.readAllLines(startDirectory(COORDINATOR).resolveSibling("start.log")))
-                .containsSubsequence(
-                        "-jar",
-                        startDirectory(COORDINATOR).resolve("app.jar").toString(),
-                        "--role",
-                        "coordinator",
-                        "--metadata-wait-secs",
-                        "1",
-                        "key none");
-
-        run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(Files.readAllLines(startDirectory(SHARD).resolveSibling("start.log")))
-                .containsSubsequence(
-                        "-cp",
-                        startDirectory(SHARD).resolve("app.jar").toString(),
-                        "io.lynse.shard.app.CdsTrainingRun",
-                        "--port",
-                        "0",
+                .containsSequence(
+                        "io.lynse.http.training.TrainingRun",
+                        home.toString(),
+                        SHARD,
+                        COORDINATOR,
                         "key none");
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("serve")).out)
+                .contains("-XX:AOTCache=" + startDirectory(SHARD).resolve("app.aot"));
+        assertStartsUnprepared(NODE, "server");
+
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare")).code).isZero();
+        for (String module : List.of(SHARD, COORDINATOR, NODE)) {
+            assertThat(Files.getLastModifiedTime(startDirectory(module).resolve("app.aot")))
+                    .isEqualTo(Files.getLastModifiedTime(jar(module)));
+        }
     }
 
     @Test
     void reportsWhyPrepareFailed() throws Exception {
         RunResult none = run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", SHARD));
         assertThat(none.code).isEqualTo(1);
-        assertThat(none.err).contains("left no class archive", "start.log");
+        assertThat(none.err).contains("left no AOT cache", "start.log");
+        assertStartsUnprepared(SHARD, "serve");
         assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of("prepare", "../elsewhere")).err)
                 .contains("prepare takes", SHARD, COORDINATOR, "lynse-node");
+    }
+
+    private Path createCache(String module) throws IOException {
+        Path cache = Files.createDirectories(startDirectory(module)).resolve("app.aot");
+        Files.writeString(cache, "cache");
+        Files.setLastModifiedTime(cache, Files.getLastModifiedTime(jar(module)));
+        Files.copy(jdk.resolve("release"), cache.resolveSibling("release"));
+        return cache;
+    }
+
+    private void assertStartsUnprepared(String module, String command) throws Exception {
+        assertThat(run(home.resolve("bin/lynse"), Map.of(), List.of(command)).out)
+                .containsSubsequence("jdk.incubator.vector", "-jar", jar(module).toString())
+                .noneMatch(word -> word.contains("AOTCache") || word.contains("bootclasspath"));
     }
 
     @Test

@@ -3,11 +3,9 @@ package io.lynse.tests.linearizability;
 import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.process.LynseProcess;
-import io.lynse.testkit.process.Repository;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -22,7 +20,7 @@ import java.util.List;
  */
 final class OwnerProcess implements AutoCloseable {
 
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     /** The processes are short-lived, so the C2 compiler would cost more than it gains. */
     private static final List<String> JVM =
@@ -58,34 +56,13 @@ final class OwnerProcess implements AutoCloseable {
     void start() throws IOException {
         var command = new ArrayList<>(JVM);
         command.add("-Djdk.net.hosts.file=" + hostsFile());
-        command.addAll(classPathOptions());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add(OwnerMain.class.getName());
         command.addAll(
                 List.of(
                         directory.resolve(ProxyNetwork.name(number)).toString(),
                         Integer.toString(network.address(number).getPort())));
         process = LynseProcess.startJvm(ProxyNetwork.name(number), directory, command);
-    }
-
-    /**
-     * Returns the class path options. With {@code -Dlynse.packed=true}, after a build, they use the
-     * packaged shard node and its CDS archive, which cuts the startup time by a third. Otherwise
-     * they use the compiled classes, which may be newer.
-     */
-    private static List<String> classPathOptions() {
-        Path packed = Repository.root().resolve("lynse-shard-service/target/start");
-        Path archive = packed.resolve("classes.jsa");
-        if (!Boolean.getBoolean("lynse.packed")) {
-            return List.of("-cp", System.getProperty("java.class.path"));
-        }
-        String testClasses =
-                OwnerMain.class.getProtectionDomain().getCodeSource().getLocation().getPath();
-        return List.of(
-                "-XX:SharedArchiveFile=" + archive,
-                "-Xlog:cds*=off",
-                "-Xlog:aot*=off",
-                "-cp",
-                packed.resolve("app.jar") + File.pathSeparator + testClasses);
     }
 
     void awaitListening() {

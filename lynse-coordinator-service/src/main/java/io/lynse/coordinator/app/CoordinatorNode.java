@@ -38,6 +38,7 @@ import io.lynse.coordinator.shardclient.ShardClients;
 import io.lynse.coordinator.upload.ClusterBackupSource;
 import io.lynse.coordinator.upload.ImageUploader;
 import io.lynse.coordinator.write.WriteService;
+import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RestoreSettings;
@@ -51,7 +52,6 @@ import io.lynse.model.HybridClock;
 import io.lynse.objectstore.store.ConfiguredStore;
 
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -70,9 +70,9 @@ import java.util.UUID;
  * local.server.port}.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration
 @EnableConfigurationProperties(HealthSettings.class)
 @Import({
+    BootFeatures.class,
     HttpApi.class,
     BackupRoutes.class,
     CoordinatorPeering.class,

@@ -48,6 +48,7 @@ public final class OwnerDiscovery {
     private FirstImageSource firstImage;
     private long proposals;
     private int refusals;
+    private boolean justFormed;
 
     /**
      * Prepares the discovery.
@@ -208,7 +209,8 @@ public final class OwnerDiscovery {
                                                 + " coordinator's cache with "
                                                 + MetadataRecovery.COMMAND));
             }
-            sleep(RETRY_INTERVAL);
+            if (!justFormed) sleep(RETRY_INTERVAL);
+            justFormed = false;
         }
     }
 
@@ -307,6 +309,7 @@ public final class OwnerDiscovery {
             var id = new OwnerClient.ProposalId(proposer, Long.MAX_VALUE - proposals++);
             clients.apply(responded.getFirst()).form(id, first, deadline.atMost(CALL_TIMEOUT));
             log.atInfo().addKeyValue("owners", members).log("cluster formed");
+            justFormed = true;
         } catch (LynseException failed) {
             log.atInfo()
                     .addKeyValue("reason", failed.error().message())

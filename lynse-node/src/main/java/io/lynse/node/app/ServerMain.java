@@ -11,6 +11,7 @@ import io.lynse.node.config.HostPort;
 import io.lynse.node.config.NodeConfig;
 import io.lynse.node.config.NodeConfig.ClusterBlock;
 import io.lynse.shard.app.ShardMain;
+import io.lynse.shard.app.VectorApi;
 import io.lynse.shard.host.HostException;
 import io.lynse.shard.host.ReplicaHost;
 
@@ -67,6 +68,7 @@ public final class ServerMain implements Callable<Integer> {
     private ServerMain() {}
 
     public static void main(String[] args) {
+        VectorApi.exposeToLucene();
         int code = run(List.of(args), System.getenv());
         // On success, the server's threads keep the process running.
         if (code != 0) System.exit(code);

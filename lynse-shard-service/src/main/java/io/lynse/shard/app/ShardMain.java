@@ -3,8 +3,6 @@ package io.lynse.shard.app;
 import io.lynse.http.app.ServeCommand;
 import io.lynse.http.app.ServeOptions;
 
-import org.springframework.context.ConfigurableApplicationContext;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 
 /**
  * Starts a shard node: {@code --port 7638 --data-dir data/sg0} and the other flags of {@code lynse
@@ -39,22 +36,14 @@ public final class ShardMain implements Callable<Integer> {
             description = "the data directory was copied from another node: give it a new node id")
     private boolean adoptCopy;
 
-    private final Consumer<ConfigurableApplicationContext> started;
-
-    /**
-     * Creates the command.
-     *
-     * @param started receives the application context once the node is serving
-     */
-    ShardMain(Consumer<ConfigurableApplicationContext> started) {
-        this.started = started;
-    }
+    private ShardMain() {}
 
     public static void main(String[] args) {
+        VectorApi.exposeToLucene();
         if (args.length > 0 && args[0].equals(BENCH)) {
             System.exit(BenchLauncher.run(Arrays.copyOfRange(args, 1, args.length)));
         }
-        var main = new ShardMain(FatalErrorShutdown::startMonitor);
+        var main = new ShardMain();
         int code = ServeCommand.run(main, main.options, List.of(args), System.getenv());
         // On success, the server's threads keep the process running.
         if (code != 0) System.exit(code);
@@ -87,16 +76,13 @@ public final class ShardMain implements Callable<Integer> {
                 "Starting LynseDB server on %s:%d (root: %s)%n",
                 options.host(), options.port(), options.dataDir());
         try {
-            started.accept(options.application(ShardNode.class, properties()).run());
+            FatalErrorShutdown.startMonitor(
+                    options.application(ShardNode.class, properties()).run());
             return 0;
         } catch (RuntimeException failed) {
             System.err.println("lynse serve: " + ShardStartupException.explain(failed));
             return 1;
         }
-    }
-
-    ServeOptions options() {
-        return options;
     }
 
     private Map<String, Object> properties() {

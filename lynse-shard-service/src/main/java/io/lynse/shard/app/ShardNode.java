@@ -1,6 +1,7 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
+import io.lynse.http.app.BootFeatures;
 import io.lynse.http.app.HttpApi;
 import io.lynse.http.app.HttpApiSettings;
 import io.lynse.http.app.RequestBudgets;
@@ -50,7 +51,6 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -84,9 +84,8 @@ import java.util.function.Supplier;
  * coordinators expect. Closing the context stops the node as SIGTERM does.
  */
 @Configuration(proxyBeanMethods = false)
-@EnableAutoConfiguration
 @EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
-@Import({HttpApi.class, BackupRoutes.class, ShardNodeStreams.class})
+@Import({BootFeatures.class, HttpApi.class, BackupRoutes.class, ShardNodeStreams.class})
 public class ShardNode {
 
     private static final Logger log = LoggerFactory.getLogger(ShardNode.class);

@@ -1,0 +1,242 @@
+package io.lynse.http.training;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.Random;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends typical writes, searches and log requests to a service on loopback. The requests vary in
+ * dimension, encoding and route, because the JIT compiler omits what a profile has never seen and
+ * must then compile the method again.
+ */
+final class TrainingWorkload {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Set<Integer> TEMPORARY = Set.of(429, 503, 504);
+    private static final String JSON = "application/json";
+    private static final String BINARY = "application/octet-stream";
+
+    private static final int BATCHES = 24;
+    private static final int BATCH_ROWS = 1_000;
+    private static final int JSON_ROWS = 100;
+    private static final int SEARCHES = 40;
+    private static final int LOG_LINES = 1_000;
+    private static final int ROW_BYTES_MAX = 256;
+
+    private final int port;
+    private final BooleanSupplier isAlive;
+    private final Random random = new Random(1);
+
+    /**
+     * Creates a workload.
+     *
+     * @param isAlive whether the processes of the service are still running
+     */
+    TrainingWorkload(int port, BooleanSupplier isAlive) {
+        this.port = port;
+        this.isAlive = isAlive;
+    }
+
+    private record Target(String database, String name, int dim) {
+        String json(String more) {
+            return "{\"database_name\":\"%s\",\"collection_name\":\"%s\"%s}"
+                    .formatted(database, name, more.isEmpty() ? "" : "," + more);
+        }
+
+        String query(boolean half) {
+            return "?database_name=%s&collection_name=%s&dim=%s&vector_encoding=%s"
+                    .formatted(database, name, dim, half ? "float16" : "float32");
+        }
+    }
+
+    /** Waits until the service is ready, and sends all kinds of requests to a new database. */
+    void run(String database) throws IOException, InterruptedException {
+        send("/readyz", JSON, null);
+        load(database);
+        var small = new Target(database, "small", 100);
+        create(small);
+        for (int batch = 0; batch < 5; batch++) upsertJson(small, batch * JSON_ROWS);
+        writeBinary("/upsert_records_binary", small, 0, false);
+        post("/delete", small.json("\"ids\":[1,2,3]"));
+        search(small);
+        post("/build_index", small.json("\"index_mode\":\"HNSW-L2\""));
+        search(small);
+        post("/query", small.json("\"where\":\"size < 10\",\"limit\":10"));
+        post("/collection_shape", small.json(""));
+        logs(database);
+        for (String path : new String[] {"/metrics", "/health", "/list_databases"}) {
+            send(path, JSON, null);
+        }
+        post("/drop_database", "{\"database_name\":\"" + database + "\"}");
+    }
+
+    /** Creates a database and loads a collection through the binary routes. */
+    private void load(String database) throws IOException, InterruptedException {
+        post(
+                "/create_database",
+                "{\"database_name\":\"" + database + "\",\"drop_if_exists\":true}");
+        var large = new Target(database, "large", 256);
+        create(large);
+        for (int batch = 0; batch < BATCHES; batch++) {
+            writeBinary("/add_binary_ids", large, batch * BATCH_ROWS, batch % 2 == 0);
+            if (batch % 8 == 7) post("/checkpoint", large.json(""));
+        }
+    }
+
+    /** Requests a switchover. On a busy machine it can fail, which only leaves less code cached. */
+    void trySwitchover(String group) throws IOException {
+        var _ =
+                exchange(
+                        "/cluster/switchover", JSON, UTF_8.encode("{\"group\":\"" + group + "\"}"));
+    }
+
+    private void create(Target target) throws IOException, InterruptedException {
+        post("/required_collection", target.json("\"dim\":" + target.dim()));
+    }
+
+    private void writeBinary(String route, Target target, int firstId, boolean half)
+            throws IOException, InterruptedException {
+        ByteBuffer body = vectors(target, BATCH_ROWS, half);
+        body.put("LDBF1".getBytes(UTF_8)).putInt(BATCH_ROWS);
+        for (int id = firstId; id < firstId + BATCH_ROWS; id++) {
+            body.put((byte) 1).putInt(3);
+            putString(putString(body, "name").put((byte) 6), "row-" + id);
+            putString(body, "size").put((byte) 4).putLong(id % 100);
+            String text = (id % 50 == 0 ? "résumé " : "text ").repeat(1 + id % 20);
+            putString(putString(body, "text").put((byte) 6), text);
+        }
+        send(
+                route
+                        + target.query(half)
+                        + "&return_ids=false&ids_encoding=range&n_vectors="
+                        + BATCH_ROWS
+                        + "&ids_start="
+                        + firstId,
+                BINARY,
+                body.flip());
+    }
+
+    private void upsertJson(Target target, int firstId) throws IOException, InterruptedException {
+        var ids = new StringJoiner(",", "\"ids\":[", "]");
+        var vectors = new StringJoiner(",", ",\"vectors\":[", "]");
+        var fields = new StringJoiner(",", ",\"fields\":[", "]");
+        for (int id = firstId; id < firstId + JSON_ROWS; id++) {
+            ids.add(Integer.toString(id));
+            vectors.add(jsonVector(target));
+            fields.add("{\"name\":\"row-" + id + "\",\"size\":" + id % 100 + "}");
+        }
+        post("/upsert", target.json(ids.toString() + vectors + fields));
+    }
+
+    private void search(Target target) throws IOException, InterruptedException {
+        for (int i = 0; i < SEARCHES; i++) {
+            boolean half = i % 2 == 0;
+            send("/search_binary" + target.query(half), BINARY, vectors(target, 1, half).flip());
+            String options = i % 4 == 0 ? ",\"where\":\"size > 50\",\"return_fields\":true" : "";
+            post("/search", target.json("\"vector\":" + jsonVector(target) + options));
+        }
+    }
+
+    private void logs(String source) throws IOException, InterruptedException {
+        var lines = new StringJoiner("\n");
+        for (int i = 0; i < LOG_LINES; i++) {
+            String format =
+                    i % 2 == 0
+                            ? "{\"level\":\"%s\",\"host\":\"%s-%s\",\"status\":%s}"
+                            : "level=%s host=%s-%s status=%s request completed";
+            lines.add(format.formatted(i % 9 == 0 ? "error" : "info", source, i % 7, 200 + i % 5));
+        }
+        send("/api/v1/ingest/raw", "text/plain", UTF_8.encode(lines.toString()));
+        post("/api/v1/query", "{\"q\":\"level=error | stats count by host\"}");
+        post("/api/v1/query", "{\"q\":\"completed status>200 | head 10\"}");
+    }
+
+    /** Returns a buffer that holds random vectors, and has room for their fields. */
+    private ByteBuffer vectors(Target target, int rows, boolean half) {
+        ByteBuffer body =
+                ByteBuffer.allocate(rows * (target.dim() * Float.BYTES + ROW_BYTES_MAX))
+                        .order(ByteOrder.LITTLE_ENDIAN);
+        for (int i = 0; i < rows * target.dim(); i++) {
+            float value = random.nextFloat() - 0.5f;
+            if (half) body.putShort(Float.floatToFloat16(value));
+            else body.putFloat(value);
+        }
+        return body;
+    }
+
+    private String jsonVector(Target target) {
+        var values = new StringJoiner(",", "[", "]");
+        for (int i = 0; i < target.dim(); i++) {
+            values.add(Double.toString(random.nextFloat() - 0.5f));
+        }
+        return values.toString();
+    }
+
+    private static ByteBuffer putString(ByteBuffer body, String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return body.putInt(bytes.length).put(bytes);
+    }
+
+    private void post(String path, String json) throws IOException, InterruptedException {
+        send(path, JSON, UTF_8.encode(json));
+    }
+
+    /** Sends a request until it succeeds, fails permanently or times out. No body means GET. */
+    private void send(String path, String type, @Nullable ByteBuffer body)
+            throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(TIMEOUT);
+        while (true) {
+            Response response = exchange(path, type, body);
+            if (response.status() == 200) return;
+            if (!isAlive.getAsBoolean()) {
+                throw new IOException("a service exited before the response to " + path);
+            }
+            if (!TEMPORARY.contains(response.status()) || deadline.passed()) {
+                throw new IOException(
+                        path + " returned status " + response.status() + ": " + response.text());
+            }
+            Thread.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    private record Response(int status, String text) {}
+
+    private Response exchange(String path, String type, @Nullable ByteBuffer body)
+            throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + port + path);
+        var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+        connection.setReadTimeout((int) TIMEOUT.toMillis());
+        connection.setRequestProperty("Accept", "*/*");
+        try {
+            if (body != null) {
+                connection.setDoOutput(true);
+                connection.setRequestProperty("Content-Type", type);
+                connection.getOutputStream().write(body.array(), body.arrayOffset(), body.limit());
+            }
+            int status = connection.getResponseCode();
+            try (InputStream in =
+                    status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+                return new Response(status, in == null ? "" : new String(in.readAllBytes(), UTF_8));
+            }
+        } catch (ConnectException notListening) {
+            return new Response(503, String.valueOf(notListening.getMessage()));
+        }
+    }
+}
