@@ -357,6 +357,8 @@ class LauncherIT {
         assertThat(prepared.out)
                 .containsSubsequence(
                         "-XX:+EnableVectorSupport",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-AOTReplayTraining",
                         "-XX:AOTCache=" + cache,
                         "-Xbootclasspath/a:" + cache.resolveSibling("vector-api.jar"),
                         "-jar",
