@@ -9,6 +9,7 @@ import io.lynse.model.CollectionId;
 import io.lynse.model.ElementType;
 import io.lynse.model.Ids;
 import io.lynse.model.Query;
+import io.lynse.model.RowId;
 import io.lynse.storage.dataset.StateChecksum;
 import io.lynse.storage.directory.DirectoryLayout;
 
@@ -146,6 +147,8 @@ class SharedResourcesIT {
         engine.requestFlush(id);
         await().until(() -> resources.flushes.memtableBytes() == 0);
         assertSearchable(writer, id, 200);
+        // A short search runs on the calling thread, but a row lookup uses the search pool.
+        assertThat(engine.hasRow(id, new RowId.IntId(1))).isTrue();
 
         writer.setIndex(id, "HNSW-L2", false);
         assertThat(engine.indexBuilt(id)).succeedsWithin(Duration.ofMinutes(2));
