@@ -35,7 +35,10 @@ final class BeamCalibration {
 
     private BeamCalibration() {}
 
-    /** Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. */
+    /**
+     * Returns the factor, at least 1, by which the given beam must grow for a recall of 0.95. It is
+     * infinite if only a scan reaches that recall.
+     */
     static double factor(Links links, GraphVectors vectors, int beam, IORunnable checkAborted)
             throws IOException {
         List<Sample> samples = samples(links, vectors);
@@ -46,7 +49,8 @@ final class BeamCalibration {
         samples.removeIf(sample -> sample.nearest.size() < K);
         var exact = vectors.newPreciseScorer();
         var bounds = new float[samples.size()];
-        for (int i = 0; i < bounds.length; i++) bounds[i] = farthest(samples.get(i), exact);
+        for (int i = 0; i < bounds.length; i++)
+            bounds[i] = bound(links, samples.get(i), exact, checkAborted);
         var search = new RerankedSearch(links, vectors);
         double factor = 1;
         for (; factor < FACTOR_MAX && beam * factor < links.rows(); factor *= GROWTH) {
@@ -57,7 +61,7 @@ final class BeamCalibration {
             }
             if (hits >= RECALL_MIN * K * bounds.length) break;
         }
-        return factor;
+        return factor < FACTOR_MAX ? factor : Double.POSITIVE_INFINITY;
     }
 
     private static List<Sample> samples(Links links, GraphVectors vectors) throws IOException {
@@ -82,14 +86,32 @@ final class BeamCalibration {
         }
     }
 
-    /** Returns the largest true distance among the nodes that the scan found. */
-    private static float farthest(Sample sample, VectorScorer exact) throws IOException {
+    /**
+     * Returns the largest true distance among the nodes that the scan found. If the error of the
+     * codes exceeds the differences between those nodes, the full vectors are scanned.
+     */
+    private static float bound(
+            Links links, Sample sample, VectorScorer exact, IORunnable checkAborted)
+            throws IOException {
         exact.fromQuery(sample.query);
         float farthest = Float.NEGATIVE_INFINITY;
+        float last = BeamSearch.distance(~sample.nearest.top());
+        float spread = 0;
+        float error = 0;
         while (sample.nearest.size() > 0) {
-            farthest = Math.max(farthest, exact.distance(BeamSearch.node(~sample.nearest.pop())));
+            long key = ~sample.nearest.pop();
+            float distance = exact.distance(BeamSearch.node(key));
+            farthest = Math.max(farthest, distance);
+            spread = last - BeamSearch.distance(key);
+            error = Math.max(error, Math.abs(distance - BeamSearch.distance(key)));
         }
-        return farthest;
+        if (error <= spread) return farthest;
+        var precise = new Sample(sample.node, sample.query, exact, sample.nearest);
+        for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
+            checkAborted.run();
+            scanBlock(links, precise, from);
+        }
+        return BeamSearch.distance(~precise.nearest.top());
     }
 
     private static int hits(RerankedSearch search, Sample sample, int beam, float bound)

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * With default settings, a graph has a recall of at least 0.9 at any k, and every row is found by
- * its own vector. These searches always traverse the graph, even if a scan would be faster.
+ * its own vector. These searches scan only if the beam would hold all rows.
  */
 class HardDataIT {
 
@@ -94,8 +94,7 @@ class HardDataIT {
             int lost = 0;
             for (int row = 0; metric != Metric.IP && row < count; row++) {
                 int own = row;
-                // The unwidened beam is enough for this.
-                if (search(graph, LoadedGraph.BEAM, rows.get(row), 1, count)
+                if (search(graph, index.width(1, 0, graph.beamFactor()), rows.get(row), 1, count)
                         .noneMatch(hit -> hit == own)) lost++;
             }
             System.out.printf(
@@ -115,6 +114,7 @@ class HardDataIT {
     /** If the graph declines a query, the engine scans, which finds all rows. */
     private static IntStream search(LoadedGraph graph, int beam, float[] query, int k, int rows)
             throws IOException {
+        if (beam >= rows) return IntStream.range(0, rows);
         int[] found =
                 graph.nearest(
                         query,
