@@ -13,8 +13,9 @@ import java.util.SplittableRandom;
  * Measures how much wider than usual the beam of a graph must be. Embeddings need no widening, but
  * data without structure does, such as Gaussian noise in many dimensions.
  *
- * <p>Sampled nodes serve as queries, and each is hidden from its own search. A scan of the codes
- * provides the ground truth. The result depends only on the graph and its vectors.
+ * <p>Sampled nodes serve as queries, and each is hidden from its own search. A scan provides the
+ * ground truth. It reads a full vector only if the codes cannot exclude the row. The result depends
+ * only on the graph and its vectors.
  */
 final class BeamCalibration {
 
@@ -28,10 +29,18 @@ final class BeamCalibration {
     private static final int BLOCK_ROWS = 256;
 
     /**
-     * @param nearest the complemented keys of the nearest other nodes according to the codes
+     * @param nearest the complemented keys of the nearest other nodes according to the full vectors
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Sample(int node, float[] query, NodeScorer scorer, LongHeap nearest) {}
+    private record Sample(int node, float[] query, NodeScorer scorer, LongHeap nearest) {
+
+        /** Returns the distance of the k-th nearest node so far. */
+        float bound() {
+            return nearest.size() < K
+                    ? Float.POSITIVE_INFINITY
+                    : BeamSearch.distance(~nearest.top());
+        }
+    }
 
     private BeamCalibration() {}
 
@@ -42,24 +51,21 @@ final class BeamCalibration {
     static double factor(Links links, GraphVectors vectors, int beam, IORunnable checkAborted)
             throws IOException {
         List<Sample> samples = samples(links, vectors);
+        VectorScorer exact = vectors.newPreciseScorer();
         for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
             checkAborted.run();
-            for (Sample sample : samples) scanBlock(links, sample, from);
+            for (Sample sample : samples) scanBlock(links, sample, exact, from);
         }
         samples.removeIf(sample -> sample.nearest.size() < K);
-        var exact = vectors.newPreciseScorer();
-        var bounds = new float[samples.size()];
-        for (int i = 0; i < bounds.length; i++)
-            bounds[i] = bound(links, samples.get(i), exact, checkAborted);
         var search = new RerankedSearch(links, vectors);
         double factor = 1;
         for (; factor < FACTOR_MAX && beam * factor < links.rows(); factor *= GROWTH) {
             int hits = 0;
-            for (int i = 0; i < bounds.length; i++) {
+            for (Sample sample : samples) {
                 checkAborted.run();
-                hits += hits(search, samples.get(i), (int) (beam * factor), bounds[i]);
+                hits += hits(search, sample, (int) (beam * factor));
             }
-            if (hits >= RECALL_MIN * K * bounds.length) break;
+            if (hits >= RECALL_MIN * K * samples.size()) break;
         }
         return factor < FACTOR_MAX ? factor : Double.POSITIVE_INFINITY;
     }
@@ -79,49 +85,23 @@ final class BeamCalibration {
         return samples;
     }
 
-    private static void scanBlock(Links links, Sample sample, int from) throws IOException {
-        for (int row = from; row < Math.min(links.rows(), from + BLOCK_ROWS); row++) {
-            if (row == sample.node || !links.contains(row)) continue;
-            sample.nearest.insertWithOverflow(~BeamSearch.key(sample.scorer.distance(row), row));
-        }
-    }
-
-    /**
-     * Returns the largest true distance among the nodes that the scan found. If the error of the
-     * codes exceeds the differences between those nodes, the full vectors are scanned.
-     */
-    private static float bound(
-            Links links, Sample sample, VectorScorer exact, IORunnable checkAborted)
+    private static void scanBlock(Links links, Sample sample, VectorScorer exact, int from)
             throws IOException {
         exact.fromQuery(sample.query);
-        float farthest = Float.NEGATIVE_INFINITY;
-        float last = BeamSearch.distance(~sample.nearest.top());
-        float spread = 0;
-        float error = 0;
-        while (sample.nearest.size() > 0) {
-            long key = ~sample.nearest.pop();
-            float distance = exact.distance(BeamSearch.node(key));
-            farthest = Math.max(farthest, distance);
-            spread = last - BeamSearch.distance(key);
-            error = Math.max(error, Math.abs(distance - BeamSearch.distance(key)));
+        for (int row = from; row < Math.min(links.rows(), from + BLOCK_ROWS); row++) {
+            if (row == sample.node || !links.contains(row)) continue;
+            if (sample.scorer.lowerBound(row) > sample.bound()) continue;
+            sample.nearest.insertWithOverflow(~BeamSearch.key(exact.distance(row), row));
         }
-        if (error <= spread) return farthest;
-        var precise = new Sample(sample.node, sample.query, exact, sample.nearest);
-        for (int from = 0; from < links.rows(); from += BLOCK_ROWS) {
-            checkAborted.run();
-            scanBlock(links, precise, from);
-        }
-        return BeamSearch.distance(~precise.nearest.top());
     }
 
-    private static int hits(RerankedSearch search, Sample sample, int beam, float bound)
-            throws IOException {
+    private static int hits(RerankedSearch search, Sample sample, int beam) throws IOException {
         search.hide(sample.node);
         // If the graph gives no answer, the caller scans, which finds every row.
         if (!search.search(sample.query, beam, K, null, Integer.MAX_VALUE)) return K;
         int hits = 0;
         while (hits < Math.min(K, search.resultCount())
-                && BeamSearch.distance(search.result(hits)) <= bound) {
+                && BeamSearch.distance(search.result(hits)) <= sample.bound()) {
             hits++;
         }
         return hits;

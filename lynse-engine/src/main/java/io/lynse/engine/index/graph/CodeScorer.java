@@ -26,6 +26,9 @@ final class CodeScorer implements NodeScorer {
     private boolean dividesByNorm;
     private double resolvedMin;
 
+    /** The norm of the query. Only set for inner product. */
+    private double queryNorm;
+
     /** Receives the values of the prefetching loads, so that the compiler keeps the loads. */
     @SuppressWarnings("UnusedVariable")
     private int prefetched;
@@ -43,6 +46,7 @@ final class CodeScorer implements NodeScorer {
         if (rows.metric() == Metric.IP) {
             System.arraycopy(query, 0, origin, 0, query.length);
             offset = -GraphCodes.dot(query, rows.center());
+            queryNorm = Math.sqrt(GraphCodes.dot(query, query));
             radiusWeight = 0;
             dotWeight = -normalizeOrigin();
             return;
@@ -70,6 +74,15 @@ final class CodeScorer implements NodeScorer {
         double distance =
                 offset + radiusWeight * radius * radius + dotWeight * rows.scale(node) * dot;
         return NodeScorer.rounded(dividesByNorm ? distance * rows.inverseNorm(node) : distance);
+    }
+
+    /** Follows from the Cauchy-Schwarz inequality for IP, and otherwise the triangle inequality. */
+    @Override
+    public float lowerBound(int node) {
+        double estimate = distance(node);
+        if (rows.metric() == Metric.IP) return (float) (estimate - queryNorm * rows.error(node));
+        double length = Math.sqrt(Math.max(0, estimate) / metricWeight()) - rows.error(node);
+        return length > 0 ? (float) (metricWeight() * length * length) : 0;
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.lynse.engine.index.graph;
 
+import io.lynse.model.index.Metric;
+
+import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.ArrayUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,8 @@ final class NodeLinker {
     private static final int[] NO_NODES = {};
 
     private final Links links;
+    private final FloatVectorValues values;
+    private final Metric metric;
     private final int beam;
     private final float alpha;
     private final BeamSearch search;
@@ -38,6 +43,8 @@ final class NodeLinker {
 
     NodeLinker(Links links, GraphVectors vectors, int beam, float alpha) throws IOException {
         this.links = links;
+        values = vectors.values().copy();
+        metric = vectors.metric();
         this.beam = beam;
         this.alpha = alpha;
         search = new BeamSearch(links);
@@ -96,19 +103,24 @@ final class NodeLinker {
     }
 
     /**
-     * Searches for a node by its own vector.
+     * Searches for a node by its own vector. If the codes cannot rank the node's neighbors, only a
+     * search on the full vectors counts, because {@link RerankedSearch} then returns its results.
      *
      * @return null if the search finds the node, and otherwise the nodes that it found, nearest
      *     first
      */
     int @Nullable [] nearestIfLost(int node, int searchBeam) throws IOException {
         fast.fromNode(node);
-        if (search.finds(fast, node, searchBeam)) return null;
-        if (!resolvesResults(fast)) {
-            precise.fromNode(node);
-            if (search.finds(precise, node, searchBeam)) return null;
+        if (resolvesNeighbors(fast, node)) {
+            // A query is not quantized, so it can take another path than the node's codes. Inner
+            // product keeps the link distance, because a node need not be its own best match.
+            if (metric != Metric.IP) fast.fromQuery(values.vectorValue(node));
+            if (search.finds(fast, node, searchBeam)) return null;
+            fast.fromNode(node);
+            if (resolvesResults(fast)) return resultNodes();
         }
-        return resultNodes();
+        precise.fromNode(node);
+        return search.finds(precise, node, searchBeam) ? null : resultNodes();
     }
 
     /** Returns the nodes near a node that are reachable from the entry node, nearest first. */
@@ -122,6 +134,12 @@ final class NodeLinker {
         var nodes = new int[search.resultCount()];
         Arrays.setAll(nodes, rank -> BeamSearch.node(search.result(rank)));
         return nodes;
+    }
+
+    /** Tests the first neighbor, which was the nearest when the node's list was chosen. */
+    private boolean resolvesNeighbors(NodeScorer scorer, int node) throws IOException {
+        int[] neighbors = links.neighbors(0, node);
+        return neighbors.length == 0 || scorer.resolves(scorer.distance(neighbors[0]));
     }
 
     private boolean resolvesResults(NodeScorer scorer) {

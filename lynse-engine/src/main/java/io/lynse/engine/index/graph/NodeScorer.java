@@ -23,6 +23,12 @@ sealed interface NodeScorer permits CodeScorer, VectorScorer {
 
     float distance(int node) throws IOException;
 
+    /**
+     * Returns a lower bound, up to rounding, for the distance of a node's full vector. The origin
+     * must be a query.
+     */
+    float lowerBound(int node) throws IOException;
+
     /** Computes the distances of the first {@code count} nodes. */
     void distances(int[] nodes, int count, float[] distances) throws IOException;
 

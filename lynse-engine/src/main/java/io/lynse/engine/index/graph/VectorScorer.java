@@ -66,6 +66,11 @@ final class VectorScorer implements NodeScorer {
     }
 
     @Override
+    public float lowerBound(int node) throws IOException {
+        return distance(node);
+    }
+
+    @Override
     public void distances(int[] nodes, int count, float[] distances) throws IOException {
         for (int i = 0; i < count; i++) distances[i] = distance(nodes[i]);
     }

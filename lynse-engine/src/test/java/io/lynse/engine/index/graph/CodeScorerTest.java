@@ -7,6 +7,7 @@ import io.lynse.model.index.Metric;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.util.List;
@@ -38,6 +39,26 @@ class CodeScorerTest {
             fast.fromNode(1);
             precise.fromNode(1);
             assertClose(fast, precise, rows.size());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"IP", "L2", "COSINE"})
+    void lowerBoundHoldsIfTheCodesAreCoarse(Metric metric) throws IOException {
+        List<float[]> rows = HardData.OUTLIER_COMPONENTS.vectors(50, 24, 1);
+        try (GraphCodes codes = BuiltGraph.codes(rows, metric)) {
+            var fast = new CodeScorer(codes);
+            var precise = new VectorScorer(BuiltGraph.values(rows), metric);
+            for (float[] query : HardData.OUTLIER_COMPONENTS.vectors(20, 24, 2)) {
+                fast.fromQuery(query);
+                precise.fromQuery(query);
+                for (int row = 0; row < rows.size(); row++) {
+                    float distance = precise.distance(row);
+                    assertThat(fast.lowerBound(row))
+                            .isLessThanOrEqualTo(
+                                    distance + Math.abs(distance) * VectorScorer.RELATIVE_ERROR);
+                }
+            }
         }
     }
 
