@@ -56,6 +56,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <exec-plugin.version>3.5.1</exec-plugin.version>
     <google-java-format.version>1.36.1</google-java-format.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.0</jspecify.version>
     <aircompressor.version>3.4</aircompressor.version>
     <aws-sdk.version>2.54.13</aws-sdk.version>

@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.lynse</groupId><artifactId>lynse-shard-service</artifactId></dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
   </dependencies>
 
   <build>
