@@ -4,12 +4,12 @@ import static jdk.incubator.vector.VectorOperators.ADD;
 import static jdk.incubator.vector.VectorOperators.I2F;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 
+import io.lynse.engine.index.kernels.MultiplyAdd;
+
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
-
-import org.apache.lucene.util.Constants;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
@@ -36,9 +36,6 @@ final class CodeKernel {
     private static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, SHAPE);
     private static final ByteOrder ORDER = ByteOrder.nativeOrder();
 
-    /** Without the instruction, the JDK emulates FMA lane by lane. */
-    private static final boolean FUSED = Constants.HAS_FAST_VECTOR_FMA;
-
     /** The number of words in a row must be a multiple of this. */
     static final int LANES = INTS.length();
 
@@ -64,10 +61,10 @@ final class CodeKernel {
             FloatVector x = FloatVector.fromArray(FLOATS, query, i + LANES);
             FloatVector y = FloatVector.fromArray(FLOATS, query, i + 2 * LANES);
             FloatVector z = FloatVector.fromArray(FLOATS, query, i + 3 * LANES);
-            a = FUSED ? first.fma(w, a) : first.mul(w).add(a);
-            b = FUSED ? second.fma(x, b) : second.mul(x).add(b);
-            c = FUSED ? third.fma(y, c) : third.mul(y).add(c);
-            d = FUSED ? fourth.fma(z, d) : fourth.mul(z).add(d);
+            a = MultiplyAdd.of(first, w, a);
+            b = MultiplyAdd.of(second, x, b);
+            c = MultiplyAdd.of(third, y, c);
+            d = MultiplyAdd.of(fourth, z, d);
         }
         return a.add(b).add(c.add(d)).reduceLanes(ADD);
     }

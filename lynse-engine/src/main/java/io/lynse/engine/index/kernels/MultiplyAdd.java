@@ -14,13 +14,13 @@ import org.apache.lucene.util.Constants;
  * QuantizedVectors#slack} allow for a rounded product and a rounded sum, so they hold for both, and
  * search results are the same on every CPU.
  */
-final class MultiplyAdd {
+public final class MultiplyAdd {
 
     private static final boolean FUSED = Constants.HAS_FAST_VECTOR_FMA;
 
     private MultiplyAdd() {}
 
-    static FloatVector of(FloatVector a, FloatVector b, FloatVector c) {
+    public static FloatVector of(FloatVector a, FloatVector b, FloatVector c) {
         return FUSED ? a.fma(b, c) : a.mul(b).add(c);
     }
 
