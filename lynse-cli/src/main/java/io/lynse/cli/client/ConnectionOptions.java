@@ -7,8 +7,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 import java.net.URI;
+import java.time.Duration;
 
-/** The options that the log commands share. */
+/** The options that select a server and its API key. */
 public final class ConnectionOptions {
 
     @Option(
@@ -32,11 +33,24 @@ public final class ConnectionOptions {
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
-    /** Validates the options and returns a client. */
+    /** Validates the options and returns a client for the log routes. */
     public LogsClient connect(CommandLine command) {
+        return new LogsClient(uri(command), key(command));
+    }
+
+    /** Validates the options and returns a client for the vector and cluster routes. */
+    public LynseClient connect(CommandLine command, Duration callTimeout) {
+        return new LynseClient(uri(command), key(command), callTimeout);
+    }
+
+    private @Nullable String key(CommandLine command) {
         if (apiKey != null && !isHeaderValue(apiKey)) {
             throw new ParameterException(command, "the API key must be printable ASCII");
         }
+        return apiKey == null || apiKey.isEmpty() ? null : apiKey;
+    }
+
+    private URI uri(CommandLine command) {
         String invalid = "--url must have the form http://HOST:PORT or https://HOST:PORT";
         URI uri;
         try {
@@ -47,7 +61,7 @@ public final class ConnectionOptions {
         if (!url.matches("(?i)https?://.*") || uri.getHost() == null || uri.getPort() > 65_535) {
             throw new ParameterException(command, invalid);
         }
-        return new LogsClient(uri, apiKey == null || apiKey.isEmpty() ? null : apiKey);
+        return uri;
     }
 
     /** Returns whether an HTTP header can carry the text unchanged. */

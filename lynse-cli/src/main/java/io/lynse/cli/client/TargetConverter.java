@@ -1,0 +1,19 @@
+package io.lynse.cli.client;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses the argument {@code DATABASE/COLLECTION}. The server validates the two names. */
+public final class TargetConverter implements ITypeConverter<Target> {
+
+    @Override
+    public Target convert(String argument) {
+        String[] names = argument.split("/", -1);
+        if (names.length != 2 || names[0].isEmpty() || names[1].isEmpty()) {
+            throw new TypeConversionException(
+                    "'%s' must have the form DATABASE/COLLECTION. Run lynse collections to list them."
+                            .formatted(TerminalText.escape(argument)));
+        }
+        return new Target(names[0], names[1]);
+    }
+}
