@@ -1,0 +1,84 @@
+// The entry point: renders the navigation, and mounts the page that the URL names.
+import { html, nothing, render } from './vendor/lit-html.js';
+import { forgetKey, hasKey } from './lib/key.js';
+import { parseLocation, Route } from './lib/route.js';
+import { errorState, loadingState } from './lib/states.js';
+import { applyTheme, currentTheme, toggleTheme } from './lib/theme.js';
+
+/**
+ * A page renders into `root`. It stops its work when `route.signal` is aborted.
+ * @typedef {{mount: (root: HTMLElement, route: Route) => unknown}} PageModule
+ */
+
+/** @type {{name: string, title: string, load: () => Promise<PageModule>}[]} */
+const PAGES = [
+  { name: 'cluster', title: 'Cluster', load: () => import('./pages/cluster/page.js') },
+  { name: 'logs', title: 'Logs', load: () => import('./pages/logs/page.js') },
+  { name: 'vectors', title: 'Vectors', load: () => import('./pages/vectors/page.js') },
+];
+
+const header = /** @type {HTMLElement} */ (document.getElementById('top'));
+const main = /** @type {HTMLElement} */ (document.getElementById('main'));
+
+/** @type {Route | undefined} */
+let route;
+
+function renderHeader() {
+  const otherTheme = currentTheme() === 'dark' ? 'Light' : 'Dark';
+  render(
+    html`
+      <button class="skip" @click=${() => main.focus()}>Skip to content</button>
+      <a class="brand" href="#/cluster"><img src="icon.svg" alt="" width="24" height="24"><span>Lynse</span></a>
+      <nav aria-label="Pages">
+        ${PAGES.map(
+          ({ name, title }) =>
+            html`<a href="#/${name}" aria-current=${name === route?.page ? 'page' : nothing}>${title}</a>`,
+        )}
+      </nav>
+      ${hasKey() ? html`<button id="sign-out" class="quiet" @click=${signOut}>Sign out</button>` : nothing}
+      <button id="theme" class="quiet" aria-label="${otherTheme} theme" @click=${toggleTheme}>${otherTheme}</button>
+    `,
+    header,
+  );
+}
+
+function signOut() {
+  forgetKey();
+  location.reload();
+}
+
+async function showPage() {
+  const { name, params } = parseLocation(location.hash);
+  const page = PAGES.find((candidate) => candidate.name === name) ?? PAGES[0];
+  if (route?.page === page.name) {
+    route.update(params);
+    return;
+  }
+  route?.close();
+  const opened = new Route(page.name, params);
+  route = opened;
+  document.title = `${page.title} · Lynse`;
+  renderHeader();
+
+  const placeholder = document.createElement('div');
+  render(loadingState(), placeholder);
+  main.replaceChildren(placeholder);
+  try {
+    const module = await page.load();
+    if (opened.signal.aborted) return;
+    const root = document.createElement('div');
+    root.className = `page page-${page.name}`;
+    main.replaceChildren(root);
+    module.mount(root, opened);
+  } catch (error) {
+    if (opened.signal.aborted) return;
+    render(errorState(error, () => location.reload()), placeholder);
+    main.replaceChildren(placeholder);
+  }
+}
+
+applyTheme();
+addEventListener('hashchange', showPage);
+addEventListener('themechange', renderHeader);
+addEventListener('keychange', renderHeader);
+showPage();

@@ -1,0 +1,102 @@
+// Calls to the public HTTP API of the server that delivered the console.
+import { parseJson, toJson } from './json.js';
+import { currentKey, replaceKey } from './key.js';
+import { queryString } from './route.js';
+
+/** The parent of /console/, so that the console also works under a proxy's path prefix. */
+const BASE = new URL('../..', import.meta.url);
+
+/** An error response, or status 0 if the server did not respond. */
+export class ApiError extends Error {
+  /**
+   * @param {number} status
+   * @param {string} code
+   * @param {string} message
+   * @param {string} [suggestion]
+   */
+  constructor(status, code, message, suggestion) {
+    super(message);
+    this.status = status;
+    this.code = code;
+    this.suggestion = suggestion;
+  }
+}
+
+/**
+ * @typedef {object} RequestOptions
+ * @property {import('./route.js').Params} [params] query parameters
+ * @property {unknown} [body] sent as JSON with POST
+ * @property {AbortSignal} [signal]
+ */
+
+/**
+ * Sends a request, and asks for an API key if the server requires one. Use it directly for streams.
+ * @param {string} path such as `/api/v1/tail`
+ * @param {RequestOptions} [options]
+ * @returns {Promise<Response>} a successful response; any other response throws an `ApiError`
+ */
+export async function send(path, { params = {}, body, signal } = {}) {
+  for (;;) {
+    const key = currentKey();
+    const headers = new Headers();
+    if (key !== null) headers.set('Authorization', `Bearer ${key}`);
+    if (body !== undefined) headers.set('Content-Type', 'application/json');
+    const content = body === undefined ? {} : { method: 'POST', body: toJson(body) };
+    const url = new URL(`.${path}${queryString(params)}`, BASE);
+    const response = await fetch(url, { headers, signal, cache: 'no-store', ...content }).catch(() => {
+      signal?.throwIfAborted();
+      const advice = 'Check that it is running, or open the console on another node.';
+      throw new ApiError(0, 'unreachable', `The server at ${BASE.host} does not respond.`, advice);
+    });
+    if (response.ok) return response;
+    const error = toError(response.status, await response.text());
+    if (response.status !== 401 || !(await replaceKey(key))) throw error;
+  }
+}
+
+/**
+ * @param {string} path
+ * @param {import('./route.js').Params} [params]
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>} the whole JSON body, including its `data` or `params` envelope
+ */
+export async function get(path, params, signal) {
+  return parseJson(await (await send(path, { params, signal })).text());
+}
+
+/**
+ * @param {string} path
+ * @param {unknown} body
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>} the whole JSON body, including its `data` or `params` envelope
+ */
+export async function post(path, body, signal) {
+  return parseJson(await (await send(path, { body, signal })).text());
+}
+
+/**
+ * @param {unknown} error
+ * @returns {boolean} whether the error only reports that the caller aborted the request
+ */
+export function isAborted(error) {
+  return error instanceof DOMException && error.name === 'AbortError';
+}
+
+/**
+ * Reads an error of the vector API, of the log API, or in plain text.
+ * @param {number} status
+ * @param {string} text
+ * @returns {ApiError}
+ */
+function toError(status, text) {
+  if (status === 401) return new ApiError(status, 'unauthorized', 'The server requires a valid API key.');
+  try {
+    const { code, error } = JSON.parse(text);
+    return typeof error === 'string'
+      ? new ApiError(status, code, error)
+      : new ApiError(status, error.code, error.message, error.suggestion);
+  } catch {
+    const detail = text === '' || text.startsWith('<') ? '.' : `: ${text.slice(0, 300)}`;
+    return new ApiError(status, 'http_error', `The server returned status ${status}${detail}`);
+  }
+}
