@@ -75,6 +75,7 @@ import java.util.UUID;
     BootFeatures.class,
     HttpApi.class,
     BackupRoutes.class,
+    CoordinatorOverview.class,
     CoordinatorPeering.class,
     CoordinatorRestores.class,
     CoordinatorStreams.class,

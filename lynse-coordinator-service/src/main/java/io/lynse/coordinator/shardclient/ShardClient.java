@@ -13,6 +13,7 @@ import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.wire.ImageWire;
 import io.lynse.model.CollectionId;
 import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionPart;
 import io.lynse.model.CollectionStats;
 import io.lynse.model.Deadline;
 import io.lynse.model.Hits;
@@ -64,6 +65,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -375,10 +377,7 @@ public final class ShardClient {
     }
 
     public GroupCatalog listCollections(GroupFence fence, Deadline deadline) {
-        var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
-        ListCollectionsReply reply =
-                calls.call(
-                        CallErrors.Kind.READ, () -> calls.stub(deadline).listCollections(request));
+        ListCollectionsReply reply = collectionsReply(fence, deadline);
         List<CollectionInfo> collections =
                 reply.getCollectionsList().stream()
                         .map(state -> calls.decode(state, Wire::stats).info())
@@ -404,6 +403,22 @@ public final class ShardClient {
         }
         return new GroupCatalog(
                 List.copyOf(reply.getDatabasesList()), collections, parameters, vectorFields);
+    }
+
+    /** Returns the size and the index state of each collection that is available on the node. */
+    public Map<CollectionId, CollectionPart> collectionParts(GroupFence fence, Deadline deadline) {
+        var parts = new HashMap<CollectionId, CollectionPart>();
+        for (CollectionState state : collectionsReply(fence, deadline).getCollectionsList()) {
+            CollectionPart.of(state.getRows(), state.getTombstones(), state.getIndexState())
+                    .ifPresent(part -> parts.put(new CollectionId(state.getCollectionId()), part));
+        }
+        return parts;
+    }
+
+    private ListCollectionsReply collectionsReply(GroupFence fence, Deadline deadline) {
+        var request = ListCollectionsRequest.newBuilder().setFence(fence.toMessage()).build();
+        return calls.call(
+                CallErrors.Kind.READ, () -> calls.stub(deadline).listCollections(request));
     }
 
     public void checkpoint(GroupFence fence, ClusterImage image, Deadline deadline) {

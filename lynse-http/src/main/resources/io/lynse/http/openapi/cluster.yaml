@@ -15,6 +15,14 @@ Status:
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null}]
           moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
+    GET /api/v1/collections:
+      summary: List all collections with their sizes and index states
+      json:
+        data:
+          collections:
+            - {database: string, name: string, description: string|null, dim: integer, dtype: string, rows: integer|null, deleted_rows: integer|null,
+               vector_bytes: integer|null, index_mode: string, index_state: string|null, index_problem: string|null,
+               groups: [{group: string, rows: integer|null}], unavailable_groups: [string]}
 
 Backups:
   description: Each command starts a job, and responds when it ends or after one second. A failed job has status 200. Without an object store, the status is 409.

@@ -37,6 +37,7 @@ final class RoleFilter implements Filter {
                     "/docs",
                     "/cluster_info",
                     "/coordinator_status",
+                    "/api/v1/collections",
                     HttpPeers.PATH);
 
     private final HttpRejection rejection;

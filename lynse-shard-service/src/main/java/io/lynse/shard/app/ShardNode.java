@@ -85,7 +85,13 @@ import java.util.function.Supplier;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({ShardSettings.class, GrpcSettings.class})
-@Import({BootFeatures.class, HttpApi.class, BackupRoutes.class, ShardNodeStreams.class})
+@Import({
+    BootFeatures.class,
+    HttpApi.class,
+    BackupRoutes.class,
+    ShardNodeStreams.class,
+    StandaloneOverview.class
+})
 public class ShardNode {
 
     private static final Logger log = LoggerFactory.getLogger(ShardNode.class);

@@ -48,7 +48,7 @@ public record IndexState(Phase phase, long rows, long linked, @Nullable Problem 
 
     static final IndexState NONE = new IndexState(Phase.NONE, 0, 0, null);
 
-    /** Returns a human-readable summary. */
+    /** Returns a human-readable summary, which {@link io.lynse.model.CollectionPart} parses. */
     public String text() {
         String summary =
                 switch (phase) {

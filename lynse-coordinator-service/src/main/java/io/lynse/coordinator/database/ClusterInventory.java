@@ -1,0 +1,75 @@
+package io.lynse.coordinator.database;
+
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.routing.AttemptTimeouts;
+import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.coordinator.shardclient.GroupFence;
+import io.lynse.http.inventory.CollectionInventory;
+import io.lynse.http.inventory.CollectionOverview;
+import io.lynse.metadata.CollectionImage;
+import io.lynse.model.CollectionId;
+import io.lynse.model.CollectionPart;
+import io.lynse.model.Deadline;
+import io.lynse.model.ReadContext;
+import io.lynse.model.cluster.ShardGroupId;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Lists the collections in the metadata, with one parallel call to each shard group. */
+public final class ClusterInventory implements CollectionInventory {
+    private static final AttemptTimeouts TIMEOUTS = AttemptTimeouts.fixed(Duration.ofSeconds(3));
+
+    private final MetadataAuthority authority;
+    private final GroupCalls groups;
+
+    public ClusterInventory(MetadataAuthority authority, GroupCalls groups) {
+        this.authority = authority;
+        this.groups = groups;
+    }
+
+    @Override
+    public List<CollectionOverview> list(Deadline deadline) {
+        Collection<CollectionImage> collections = authority.image().collections().values();
+        List<ShardGroupId> ids =
+                collections.stream()
+                        .flatMap(collection -> collection.table().groups().stream())
+                        .distinct()
+                        .toList();
+        var results = groups.inParallel(ids, group -> readParts(group, deadline));
+        var reports = new HashMap<ShardGroupId, Map<CollectionId, CollectionPart>>();
+        for (int i = 0; i < ids.size(); i++) {
+            if (results.get(i) instanceof GroupCalls.Result.Done(var parts)) {
+                reports.put(ids.get(i), parts);
+            }
+        }
+        return collections.stream().map(collection -> overview(collection, reports)).toList();
+    }
+
+    private Map<CollectionId, CollectionPart> readParts(ShardGroupId group, Deadline deadline) {
+        return groups.read(
+                group,
+                TIMEOUTS,
+                new ReadContext(ReadContext.Consistency.DEFAULT, ReadContext.From.PRIMARY, true),
+                deadline,
+                (node, fence, attempt) ->
+                        node.collectionParts(new GroupFence(group, fence.epoch()), attempt));
+    }
+
+    private static CollectionOverview overview(
+            CollectionImage collection,
+            Map<ShardGroupId, Map<CollectionId, CollectionPart>> reports) {
+        var names = new ArrayList<String>();
+        var parts = new HashMap<String, CollectionPart>();
+        for (ShardGroupId group : collection.table().groups()) {
+            names.add(group.value());
+            CollectionPart part = reports.getOrDefault(group, Map.of()).get(collection.id());
+            if (part != null) parts.put(group.value(), part);
+        }
+        return new CollectionOverview(collection.info(), names, parts);
+    }
+}

@@ -1,0 +1,33 @@
+package io.lynse.engine.index.hnsw;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.model.CollectionPart;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Coordinators learn the state of an index from its text. */
+class IndexStateTest {
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, , EXACT",
+        "BUILDING, , BUILDING",
+        "READY, , READY",
+        "READY, 'a merge failed: disk full, retrying', READY",
+        "FAILED, 'too large: raise the heap', EXACT"
+    })
+    void textPreservesPhaseAndProblem(
+            IndexState.Phase phase, @Nullable String problem, CollectionPart.IndexPhase expected) {
+        var cause = problem == null ? null : new IndexState.Problem(IndexState.Cause.HEAP, problem);
+        assertThat(CollectionPart.of(9, 1, new IndexState(phase, 9, 5, cause).text()))
+                .contains(new CollectionPart(9, 1, expected, problem));
+    }
+
+    @Test
+    void anyOtherTextMeansUnavailable() {
+        assertThat(CollectionPart.of(0, 0, "collection 7 is corrupt: bad checksum")).isEmpty();
+    }
+}

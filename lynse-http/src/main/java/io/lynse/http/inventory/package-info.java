@@ -1,0 +1,5 @@
+/** The list of all collections with their sizes and index states: {@code /api/v1/collections}. */
+@NullMarked
+package io.lynse.http.inventory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+package io.lynse.shard.app;
+
+import io.lynse.engine.Engine;
+import io.lynse.http.inventory.InventoryController;
+import io.lynse.shard.database.EngineInventory;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the routes that describe a {@link ShardNode} to operators. */
+@Configuration(proxyBeanMethods = false)
+class StandaloneOverview {
+    @Bean
+    InventoryController inventoryController(Engine engine) {
+        return new InventoryController(new EngineInventory(engine));
+    }
+}

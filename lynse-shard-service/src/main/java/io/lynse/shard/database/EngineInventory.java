@@ -1,0 +1,47 @@
+package io.lynse.shard.database;
+
+import io.lynse.engine.Engine;
+import io.lynse.error.LynseError;
+import io.lynse.error.LynseException;
+import io.lynse.http.inventory.CollectionInventory;
+import io.lynse.http.inventory.CollectionOverview;
+import io.lynse.model.CollectionInfo;
+import io.lynse.model.CollectionPart;
+import io.lynse.model.CollectionStats;
+import io.lynse.model.Deadline;
+import io.lynse.objectstore.layout.BucketLayout;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+
+/** Lists the collections of a standalone node, as a cluster with one shard group. */
+public final class EngineInventory implements CollectionInventory {
+    private static final String GROUP = BucketLayout.STANDALONE_GROUP.value();
+
+    private final Engine engine;
+
+    public EngineInventory(Engine engine) {
+        this.engine = engine;
+    }
+
+    @Override
+    public List<CollectionOverview> list(Deadline deadline) {
+        var overviews = new ArrayList<CollectionOverview>();
+        for (CollectionInfo info : engine.catalog().collections()) {
+            var parts = new HashMap<String, CollectionPart>();
+            try {
+                CollectionStats stats = engine.stats(info.id(), false);
+                String indexState = engine.indexState(info.id()).text();
+                CollectionPart.of(stats.rows(), stats.tombstones(), indexState)
+                        .ifPresent(part -> parts.put(GROUP, part));
+            } catch (LynseException failed) {
+                // The collection was dropped after the catalog was read.
+                if (failed.error() instanceof LynseError.NotFound) continue;
+                if (!(failed.error() instanceof LynseError.Unavailable)) throw failed;
+            }
+            overviews.add(new CollectionOverview(info, List.of(GROUP), parts));
+        }
+        return overviews;
+    }
+}
