@@ -1,7 +1,120 @@
-import { render } from '../../vendor/lit-html.js';
-import { emptyState } from '../../lib/states.js';
+// The Logs page. Every action changes the URL, and every change of the URL starts a search and aborts the previous one.
+import { html, nothing, render } from '../../vendor/lit-html.js';
+import { errorState } from '../../lib/states.js';
+import { FieldList } from './field-list.js';
+import { Histogram } from './histogram.js';
+import { LiveTail } from './live-tail.js';
+import { aggregation, effectiveQuery, withFilter } from './pipeline.js';
+import { QueryBox } from './query-box.js';
+import { checkQuery } from './requests.js';
+import { Results } from './results.js';
+import { TimePicker } from './time-picker.js';
+import { fromParams, toParams } from './url-state.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-  render(emptyState('This page has no content.'), root);
+/** @typedef {import('./url-state.js').UrlState} UrlState */
+
+/** @type {{view: UrlState['view'], label: string}[]} */
+const VIEWS = [
+  { view: 'table', label: 'Table' },
+  { view: 'chart', label: 'Chart' },
+  { view: 'tail', label: 'Live tail' },
+];
+
+/**
+ * @param {HTMLElement} root
+ * @param {import('../../lib/route.js').Route} route
+ */
+export function mount(root, route) {
+  let state = fromParams(route.params);
+  let running = new AbortController();
+
+  /** @param {Partial<UrlState>} [change] */
+  const navigate = (change) => route.navigate(toParams({ ...state, query: queryBox.input.value, ...change }));
+  const run = () => navigate();
+  /** @param {UrlState['range']} range */
+  const setRange = (range) => navigate({ range });
+  /** @param {import('./pipeline.js').Filter} filter */
+  const addFilter = (filter) => navigate({ query: withFilter(state.query, filter) });
+
+  const queryBox = new QueryBox(run);
+  const timePicker = new TimePicker(setRange);
+  const histogram = new Histogram(setRange, route.signal);
+  const fields = new FieldList(addFilter);
+  const results = new Results({ onFilter: addFilter, onRange: setRange, onRetry: search }, route.signal);
+  /** @type {unknown} */
+  let content = results.element;
+
+  function currentView() {
+    if (state.view !== 'auto') return state.view;
+    return aggregation(state.query).spanSeconds === null ? 'table' : 'chart';
+  }
+
+  function renderPage() {
+    /** @param {typeof VIEWS[number]} choice */
+    const viewButton = ({ view, label }) =>
+      html`<button aria-pressed=${view === currentView()} @click=${() => navigate({ view })}>${label}</button>`;
+    render(
+      html`
+        <h1 class="visually-hidden">Logs</h1>
+        <div class="query-bar" role="search">
+          ${queryBox.input}${timePicker.select}
+          <button id="run" class="primary" @click=${run}>Run</button>
+        </div>
+        ${queryBox.problem}${timePicker.form}${histogram.element}
+        <div class="panes">
+          <section class="card stack output" aria-label="Results">
+            <div class="row" role="group" aria-label="View">${VIEWS.map(viewButton)}</div>
+            ${content}
+          </section>
+          ${fields.element}
+        </div>
+      `,
+      root,
+    );
+  }
+
+  /** @param {unknown} replacement is shown without the histogram and the fields */
+  function showOnly(replacement) {
+    histogram.element.hidden = fields.element.hidden = true;
+    content = replacement;
+    renderPage();
+  }
+
+  async function search() {
+    running.abort();
+    running = new AbortController();
+    state = fromParams(route.params);
+    const view = currentView();
+    const signal = AbortSignal.any([route.signal, running.signal]);
+    const request = { query: effectiveQuery(state.query), range: state.range, signal };
+    queryBox.input.value = state.query;
+    queryBox.clearProblem();
+    timePicker.show(state.range, view !== 'tail');
+    for (const { element } of [results, histogram, fields]) element.ariaBusy = 'true';
+    renderPage();
+
+    try {
+      const problem = await checkQuery(request);
+      if (problem) {
+        queryBox.showProblem(state.query, problem);
+        showOnly(nothing);
+        return;
+      }
+    } catch (error) {
+      if (!signal.aborted) showOnly(errorState(error, search));
+      return;
+    }
+    if (view === 'tail') {
+      showOnly(new LiveTail(request, addFilter, search).element);
+      return;
+    }
+    content = results.element;
+    renderPage();
+    // The rows come first. If their query fails, the other two queries would only repeat the error.
+    if (await results.load(request, view === 'chart')) await Promise.all([histogram.load(request), fields.load(request)]);
+    else if (!signal.aborted) showOnly(results.element);
+  }
+
+  route.onChange(search);
+  search();
 }

@@ -1,0 +1,112 @@
+// Converts query results to the data of charts.
+import { toJson } from '../../lib/json.js';
+import { aggregation } from './pipeline.js';
+import { cellText, fieldText } from './rows.js';
+
+/** @typedef {import('./rows.js').Result} Result */
+/** @typedef {import('./rows.js').Row} Row */
+/** @typedef {{label: string, values: (number | null)[]}} Series */
+
+const SERIES_MAX = 8;
+const FILLED_POINTS_MAX = 5000;
+
+/** These aggregates are 0, not null, in a bucket without events. */
+const ZERO_WHEN_EMPTY = /^(count|sum|dc)(\(|$)/i;
+
+/**
+ * Returns one count for each bucket of an interval. `timechart` omits empty buckets.
+ * @param {Row[]} rows the result of `timechart count`
+ * @param {import('./time-range.js').Interval} interval
+ * @param {number} spanMillis
+ * @returns {{times: number[], counts: number[], total: number}} times in epoch milliseconds
+ */
+export function histogramBuckets(rows, interval, spanMillis) {
+  const found = new Map(rows.map((row) => [timeOf(row), Number(row.count)]));
+  const all = new Set(found.keys());
+  for (let time = Math.floor(interval.start / spanMillis) * spanMillis; time < interval.end; time += spanMillis) all.add(time);
+  const times = [...all].sort((a, b) => a - b);
+  const counts = times.map((time) => found.get(time) ?? 0);
+  return { times, counts, total: counts.reduce((sum, count) => sum + count, 0) };
+}
+
+/**
+ * Divides the columns of an aggregate into labels and numbers. A numeric group key, such as a status code, is a label.
+ * @param {Result} result
+ * @param {string} query
+ * @returns {{labels: string[], measures: string[]}}
+ */
+export function chartColumns({ columns, rows }, query) {
+  const { groupFields } = aggregation(query);
+  const measures = columns.filter(
+    (name) => !groupFields.includes(name) && rows.every((row) => row[name] === null || isNumber(row[name])),
+  );
+  return { labels: columns.filter((name) => !measures.includes(name)), measures };
+}
+
+/**
+ * Returns one series for each group and aggregate of a `timechart`, and keeps the largest ones.
+ * @param {Result} result
+ * @param {string} query
+ * @returns {{times: number[], series: Series[], seriesTotal: number}} times in epoch milliseconds
+ */
+export function timeSeries(result, query) {
+  const { labels, measures } = chartColumns(result, query);
+  const groups = labels.filter((name) => name !== '_time');
+  /** @type {Map<string, {label: string, measure: string, size: number, points: Map<number, number>}>} */
+  const lines = new Map();
+  for (const row of result.rows) {
+    for (const measure of measures) {
+      if (row[measure] === null) continue;
+      const value = Number(row[measure]);
+      const key = toJson([measure, groups.map((name) => row[name])]);
+      const label = [groupLabel(row, groups), measures.length > 1 || groups.length === 0 ? measure : ''].filter(Boolean).join(': ');
+      const line = lines.get(key) ?? { label, measure, size: 0, points: new Map() };
+      line.size += Math.abs(value);
+      line.points.set(timeOf(row), value);
+      lines.set(key, line);
+    }
+  }
+  const times = withEmptyBuckets(result.rows.map(timeOf).filter(Number.isFinite), aggregation(query).spanSeconds);
+  const series = [...lines.values()]
+    .sort((a, b) => b.size - a.size)
+    .slice(0, SERIES_MAX)
+    .map(({ label, measure, points }) => ({
+      label,
+      values: times.map((time) => points.get(time) ?? (ZERO_WHEN_EMPTY.test(measure) ? 0 : null)),
+    }));
+  return { times, series, seriesTotal: lines.size };
+}
+
+/**
+ * @param {Row} row
+ * @param {string[]} fields
+ * @returns {string}
+ */
+export function groupLabel(row, fields) {
+  return fields.map((name) => (row[name] === null ? '(no value)' : cellText(row, name) || '(empty)')).join(', ');
+}
+
+/**
+ * Adds the missing buckets, so that a line does not suggest events in a period without any.
+ * @param {number[]} times
+ * @param {number | null} spanSeconds
+ */
+function withEmptyBuckets(times, spanSeconds) {
+  const all = new Set(times);
+  const span = Math.round((spanSeconds ?? 0) * 1000);
+  const [first, last] = [Math.min(...all), Math.max(...all)];
+  if (span > 0 && (last - first) / span <= FILLED_POINTS_MAX) {
+    for (let time = first; time < last; time += span) all.add(time);
+  }
+  return [...all].sort((a, b) => a - b);
+}
+
+/** @param {Row} row */
+function timeOf(row) {
+  return Date.parse(fieldText(row, '_time'));
+}
+
+/** @param {unknown} value */
+function isNumber(value) {
+  return typeof value === 'number' || typeof value === 'bigint';
+}

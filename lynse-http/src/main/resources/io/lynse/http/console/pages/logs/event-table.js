@@ -1,0 +1,88 @@
+import { html, nothing, render } from '../../vendor/lit-html.js';
+import { toJson } from '../../lib/json.js';
+import { filterButtons } from './filter-buttons.js';
+import { cellText, fieldText, isFilterable, severity } from './rows.js';
+
+/** @typedef {import('./rows.js').Row} Row */
+
+/** The browser lays out all text of a cell, including the part that it clips. */
+const SUMMARY_CHARS_MAX = 300;
+
+/**
+ * A table of events, each of which expands to all its fields. Every event is a `tbody` that is rendered once, so that
+ * adding an event does not render the others.
+ */
+export class EventTable {
+  element = document.createElement('table');
+  #head = this.element.createTHead();
+  /** @type {Set<string>} The JSON of the expanded events. They stay expanded when more rows are loaded. */
+  #expanded = new Set();
+  #actions;
+
+  /** @param {{onFilter: import('./filter-buttons.js').OnFilter, onExpand?: () => void}} actions */
+  constructor(actions) {
+    this.#actions = actions;
+    this.element.className = 'events';
+    render(html`<tr><th class="time">Time</th><th class="stream">Stream</th><th>Event</th></tr>`, this.#head);
+  }
+
+  /** @param {Row[]} rows */
+  replace(rows) {
+    const bodies = rows.map((row) => this.#body(row, this.#expanded.size > 0 && this.#expanded.has(toJson(row))));
+    this.element.replaceChildren(this.#head, ...bodies);
+  }
+
+  /**
+   * Adds events at the top, and removes events from the bottom.
+   * @param {Row[]} rows oldest first
+   * @param {number} rowsMax
+   */
+  prepend(rows, rowsMax) {
+    this.#head.after(...rows.map((row) => this.#body(row, false)).reverse());
+    for (let excess = this.element.tBodies.length - rowsMax; excess > 0; excess--) this.element.lastElementChild?.remove();
+  }
+
+  /**
+   * @param {Row} row
+   * @param {boolean} expanded
+   * @param {HTMLElement} body
+   */
+  #body(row, expanded, body = document.createElement('tbody')) {
+    const toggle = () => {
+      if (expanded) this.#expanded.delete(toJson(row));
+      else this.#expanded.add(toJson(row));
+      if (!expanded) this.#actions.onExpand?.();
+      this.#body(row, !expanded, body);
+    };
+    // Selecting text in the row ends with a click, which must not expand the event.
+    const toggleUnlessSelecting = (/** @type {MouseEvent} */ event) =>
+      (event.target instanceof HTMLButtonElement || getSelection()?.isCollapsed) && toggle();
+    render(
+      html`<tr class="summary ${severity(row)}" @click=${toggleUnlessSelecting}><td class="time"><button
+        class="quiet disclosure" aria-expanded=${expanded}>${cellText(row, '_time') || 'Fields'}</button></td><td
+        class="stream">${fieldText(row, 'index')}</td><td class="line">${summary(row)}</td></tr>${expanded ? this.#details(row) : nothing}`,
+      body,
+    );
+    return body;
+  }
+
+  /** @param {Row} row */
+  #details(row) {
+    /** @param {string} field */
+    const entry = (field) => {
+      const value = fieldText(row, field);
+      return html`
+        <dt>${field}</dt>
+        <dd>${isFilterable(field) ? filterButtons(field, value, this.#actions.onFilter) : html`<span>${value}</span>`}</dd>
+      `;
+    };
+    return html`<tr class="details"><td colspan="3"><dl>${Object.keys(row).map(entry)}</dl></td></tr>`;
+  }
+}
+
+/** @param {Row} row */
+function summary(row) {
+  const others = () => Object.keys(row).filter((name) => name !== '_time' && name !== 'index');
+  const text = fieldText(row, '_raw') || others().map((name) => `${name}=${fieldText(row, name)}`).join(' ');
+  return text.slice(0, SUMMARY_CHARS_MAX);
+}

@@ -1,0 +1,116 @@
+import { html, nothing, render } from '../../vendor/lit-html.js';
+import { send } from '../../lib/api.js';
+import { formatCount } from '../../lib/format.js';
+import { parseJson } from '../../lib/json.js';
+import { badge, emptyState, errorState } from '../../lib/states.js';
+import { readEventStream } from './event-stream.js';
+import { EventTable } from './event-table.js';
+
+const ROWS_MAX = 300;
+const STORED_EVENTS = 50;
+
+/** @type {Record<string, string>} */
+const CLOSE_REASONS = {
+  max_session_duration: 'The live tail reached its maximum duration.',
+  server_shutdown: 'The server is stopping.',
+};
+
+/**
+ * One live tail session. It always reads the stream, so that it does not fall behind, and keeps only the newest events.
+ * It parses and renders them once per frame. While the tail is paused or the tab is hidden, it does neither.
+ */
+export class LiveTail {
+  element = document.createElement('div');
+  /** @type {string[]} The JSON of the events that are not rendered yet, oldest first. */
+  #pending = [];
+  #received = 0;
+  #receivedAtPause = 0;
+  #paused = false;
+  /** @type {'Connecting' | 'Live' | 'Ended'} */
+  #status = 'Connecting';
+  /** @type {unknown} */
+  #failure;
+  #frameRequested = false;
+  #table;
+  #onRestart;
+
+  /**
+   * @param {import('./requests.js').Search} search
+   * @param {import('./filter-buttons.js').OnFilter} onFilter
+   * @param {() => void} onRestart
+   */
+  constructor(search, onFilter, onRestart) {
+    Object.assign(this.element, { id: 'tail', className: 'stack' });
+    this.#onRestart = onRestart;
+    this.#table = new EventTable({ onFilter, onExpand: () => this.#setPaused(true) });
+    this.#render();
+    this.#read(search);
+  }
+
+  /** @param {import('./requests.js').Search} search */
+  async #read({ query, signal }) {
+    try {
+      const response = await send('/api/v1/tail', { params: { q: query, count: STORED_EVENTS }, signal });
+      this.#status = 'Live';
+      this.#requestFrame();
+      await readEventStream(response, (name, data) => this.#receive(name, data)).catch(() => {});
+      if (this.#status === 'Live') this.#failure = 'The connection to the server was lost.';
+    } catch (error) {
+      this.#failure = error;
+    }
+    this.#status = 'Ended';
+    if (!signal.aborted) this.#requestFrame();
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} data
+   */
+  #receive(name, data) {
+    if (name === 'result') {
+      this.#received++;
+      if (this.#pending.push(data) > ROWS_MAX) this.#pending.shift();
+    } else if (name === 'error' || name === 'close') {
+      const { error, reason } = parseJson(data);
+      this.#status = 'Ended';
+      this.#failure = error ?? CLOSE_REASONS[reason];
+    }
+    this.#requestFrame();
+  }
+
+  /** @param {boolean} paused */
+  #setPaused(paused) {
+    if (paused && !this.#paused) this.#receivedAtPause = this.#received - this.#pending.length;
+    this.#paused = paused;
+    this.#render();
+  }
+
+  #requestFrame() {
+    if (this.#frameRequested) return;
+    this.#frameRequested = true;
+    requestAnimationFrame(() => {
+      this.#frameRequested = false;
+      this.#render();
+    });
+  }
+
+  #render() {
+    if (!this.#paused) this.#table.prepend(this.#pending.splice(0).map(parseJson), ROWS_MAX);
+    const isLive = this.#status === 'Live';
+    const waiting = emptyState('Waiting for events.', 'Matching events appear here as they arrive.');
+    const newer = this.#paused ? `, ${formatCount(this.#received - this.#receivedAtPause)} since the pause` : '';
+    render(
+      html`
+        <div class="row">
+          <button id="pause" @click=${() => this.#setPaused(!this.#paused)}>${this.#paused ? 'Resume' : 'Pause'}</button>
+          <span role="status">${isLive && this.#paused ? badge('Paused', 'warning') : badge(this.#status, isLive ? 'good' : 'neutral')}</span>
+          <span class="muted" id="tail-count">${formatCount(this.#received)} received${newer}.</span>
+          ${this.#received > ROWS_MAX ? html`<span class="muted">Only the newest ${ROWS_MAX} are kept.</span>` : nothing}
+        </div>
+        ${this.#failure ? errorState(this.#failure, this.#onRestart) : nothing}
+        ${this.#received > 0 ? this.#table.element : isLive ? waiting : nothing}
+      `,
+      this.element,
+    );
+  }
+}

@@ -1,0 +1,104 @@
+// The Logs page's calls to the log API.
+import { get, post } from '../../lib/api.js';
+import { histogramBuckets } from './chart-data.js';
+import { eventPrefix, hasOwnOrder, quoteName } from './pipeline.js';
+import { fieldText, toResult } from './rows.js';
+import { bucketSpan, resolve } from './time-range.js';
+
+/** @typedef {import('./rows.js').Result} Result */
+/** @typedef {import('./time-range.js').Interval} Interval */
+/** @typedef {{query: string, range: import('./time-range.js').TimeRange, signal: AbortSignal}} Search */
+/** @typedef {{message: string, suggestion?: string}} QueryProblem */
+/** @typedef {{interval: Interval, span: {text: string, millis: number}, times: number[], counts: number[], total: number, partial: boolean}} Counts */
+
+export const SAMPLE_EVENTS = 200;
+const TOP_VALUES = 10;
+const HISTOGRAM_ROWS_MAX = 1000;
+
+/**
+ * Checks the query as the user wrote it. The other requests append commands, which would change an error's position.
+ * @param {Search} search
+ * @returns {Promise<QueryProblem | null>}
+ */
+export async function checkQuery({ query, signal }) {
+  return (await get('/api/v1/query/explain', { q: query }, signal)).data.errors[0] ?? null;
+}
+
+/**
+ * Returns the first rows of a result. Unless the query orders its rows, these are the newest events, newest first.
+ * @param {Search} search
+ * @param {number} limit
+ * @returns {Promise<Result>}
+ */
+export async function fetchRows(search, limit) {
+  if (hasOwnOrder(search.query)) return run(search, search.query, limit);
+  const result = await run(search, `${search.query} | tail ${limit + 1}`, limit + 1);
+  return { ...result, rows: result.rows.reverse().slice(0, limit), hasMore: result.rows.length > limit };
+}
+
+/**
+ * Counts the matching events over time. The histogram route cannot do this, because it takes no query.
+ * @param {Search} search
+ * @returns {Promise<Counts | null>} null if the range is open and has no events
+ */
+export async function fetchCounts(search) {
+  const events = eventPrefix(search.query).text;
+  const now = Date.now();
+  let interval = { start: resolve(search.range.from, now), end: resolve(search.range.to || 'now', now) };
+  if (!(interval.start < interval.end)) {
+    const [row] = (await run(search, `${events} | stats min(_time) as first, max(_time) as last`, 1)).rows;
+    interval = { start: Date.parse(fieldText(row, 'first')), end: Date.parse(fieldText(row, 'last')) + 1000 };
+    if (!(interval.start < interval.end)) return null;
+  }
+  const span = bucketSpan(interval);
+  const { rows, meta } = await run(search, `${events} | timechart span=${span.text} count`, HISTOGRAM_ROWS_MAX);
+  return { interval, span, partial: meta.partial === true, ...histogramBuckets(rows, interval, span.millis) };
+}
+
+/**
+ * Returns the fields of the newest matching events. The fields route would list those of all streams and all times.
+ * @param {Search} search
+ * @returns {Promise<string[]>}
+ */
+export async function fetchFieldNames(search) {
+  return (await run(search, `${eventPrefix(search.query).text} | tail ${SAMPLE_EVENTS}`, SAMPLE_EVENTS)).columns;
+}
+
+/**
+ * Returns the most frequent values of a field among all matching events.
+ * @param {Search} search
+ * @param {string} field
+ * @returns {Promise<{values: {value: string, count: number, percent: number}[], partial: boolean}>}
+ */
+export async function fetchTopValues(search, field) {
+  // The result of `top` has its own columns with these names.
+  const name = field === 'count' || field === 'percent' ? 'value' : field;
+  const rename = name === field ? '' : ` | rename ${field} as ${name}`;
+  const query = `${eventPrefix(search.query).text}${rename} | top ${TOP_VALUES} ${quoteName(name)}`;
+  const { rows, meta } = await run(search, query, TOP_VALUES);
+  return {
+    values: rows.map((row) => ({ value: fieldText(row, name), count: Number(row.count), percent: Number(row.percent) })),
+    partial: meta.partial === true,
+  };
+}
+
+/**
+ * @param {AbortSignal} signal
+ * @returns {Promise<string[]>}
+ */
+export async function fetchStreamNames(signal) {
+  /** @type {{name: string}[]} */
+  const streams = (await get('/api/v1/indexes', {}, signal)).data.indexes;
+  return streams.map(({ name }) => name);
+}
+
+/**
+ * @param {Search} search
+ * @param {string} q
+ * @param {number} limit
+ */
+async function run({ range, signal }, q, limit) {
+  const from = range.from || undefined;
+  const to = range.to || (from && 'now');
+  return toResult(await post('/api/v1/query', { q, from, to, limit, allow_partial: true }, signal));
+}

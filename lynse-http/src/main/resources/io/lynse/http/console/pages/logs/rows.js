@@ -1,0 +1,78 @@
+// The rows of a result, and how their values become text.
+import { toJson } from '../../lib/json.js';
+import { localTime } from './time-range.js';
+
+/** @typedef {Record<string, unknown>} Row */
+/** @typedef {{took_ms: number, approximate?: boolean, partial?: boolean, shards_failed?: number, shards_total?: number}} Meta */
+/**
+ * @typedef {object} Result
+ * @property {'events' | 'aggregate' | 'timechart'} type
+ * @property {string[]} columns
+ * @property {Row[]} rows
+ * @property {boolean} hasMore
+ * @property {Meta} meta
+ */
+
+/**
+ * Converts a response of the query route, which has one shape for events and another for aggregates.
+ * @param {{data: {type: Result['type'], events?: Row[], columns?: string[], rows?: unknown[][], has_more: boolean}, meta: Meta}} response
+ * @returns {Result}
+ */
+export function toResult({ data, meta }) {
+  const columns = data.columns ?? fieldNames(data.events ?? []);
+  const rows =
+    data.events ?? (data.rows ?? []).map((row) => Object.fromEntries(columns.map((name, i) => [name, row[i]])));
+  return { type: data.type, columns, rows, hasMore: data.has_more, meta };
+}
+
+/**
+ * @param {Row[]} rows
+ * @returns {string[]} in the order of first appearance
+ */
+export function fieldNames(rows) {
+  return [...new Set(rows.flatMap((row) => Object.keys(row)))];
+}
+
+/**
+ * Returns the text of a field, or an empty string if the row lacks the field.
+ * @param {Row} row
+ * @param {string} field can be the name of an inherited property, such as `constructor`
+ * @returns {string}
+ */
+export function fieldText(row, field) {
+  const value = Object.hasOwn(row, field) ? row[field] : null;
+  if (value === null || value === undefined) return '';
+  return typeof value === 'object' ? toJson(value) : String(value);
+}
+
+/**
+ * Returns whether a filter on the values of a field is useful. A time or a whole line is almost unique.
+ * @param {string} field
+ * @returns {boolean}
+ */
+export function isFilterable(field) {
+  return field !== '_time' && field !== '_raw';
+}
+
+/**
+ * Returns the tone for the level of an event, if the event has one of the usual level fields.
+ * @param {Row} row
+ * @returns {'critical' | 'warning' | ''}
+ */
+export function severity(row) {
+  const level = String(row.level ?? row['log.level'] ?? row.severity ?? '');
+  if (/^(err|fatal|crit|panic|emerg|severe)/i.test(level)) return 'critical';
+  return /^warn/i.test(level) ? 'warning' : '';
+}
+
+/**
+ * Returns a value for a table cell, with `_time` in the browser's time zone.
+ * @param {Row} row
+ * @param {string} field
+ * @returns {string}
+ */
+export function cellText(row, field) {
+  const text = fieldText(row, field);
+  const isTime = field === '_time' && /^\d{4}-\d\d-\d\dT/.test(text);
+  return (isTime && localTime(Date.parse(text)).replace('T', ' ')) || text;
+}
