@@ -62,6 +62,13 @@ public final class EngineHealth {
         return store != null && store.diskGuard().level() == DiskLevel.FULL;
     }
 
+    /** Returns the level of the free disk space. A stalled log counts as a full disk. */
+    public DiskLevel diskLevel() {
+        Store store = replica.storeIfOpen();
+        if (store == null) return DiskLevel.OK;
+        return store.isLogStalled() ? DiskLevel.FULL : store.diskGuard().level();
+    }
+
     /** Returns whether log writes are stalled because the disk is full. */
     public boolean isStalled() {
         Store store = replica.storeIfOpen();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.http.health.HealthCode;
 import io.lynse.testkit.process.Repository;
 
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,9 @@ class StatusCodesTest {
         assertThat(
                         Stream.concat(
                                         Stream.of(ProblemCode.values()),
-                                        Stream.of(NodeState.values()))
+                                        Stream.concat(
+                                                Stream.of(NodeState.values()),
+                                                Stream.of(HealthCode.values())))
                                 .map(Object::toString)
                                 .filter(code -> !page.contains("`" + code + "`")))
                 .as("codes that are missing from docs/operations/troubleshooting.md")

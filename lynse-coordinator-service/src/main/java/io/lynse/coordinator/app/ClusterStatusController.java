@@ -46,7 +46,7 @@ final class ClusterStatusController {
         return success(ClusterInfo.of(authority.image(), health, metadataProblems(), tables));
     }
 
-    private List<Problem> metadataProblems() {
+    List<Problem> metadataProblems() {
         var problems =
                 new ArrayList<>(
                         MetadataStatusJson.degradedReasons(

@@ -76,6 +76,7 @@ import java.util.UUID;
     HttpApi.class,
     BackupRoutes.class,
     CoordinatorOverview.class,
+    CoordinatorHealth.class,
     CoordinatorPeering.class,
     CoordinatorRestores.class,
     CoordinatorStreams.class,

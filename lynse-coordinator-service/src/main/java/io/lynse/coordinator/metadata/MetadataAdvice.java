@@ -51,7 +51,7 @@ public enum MetadataAdvice {
     }
 
     /** Returns the remedy if a majority of the owners has lost its data. */
-    String lostQuorum() {
+    public String lostQuorum() {
         return "Too few owners have the metadata to form a quorum"
                 + switch (this) {
                     case SHARD_NODES ->

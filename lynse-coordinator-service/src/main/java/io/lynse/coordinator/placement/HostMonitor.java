@@ -118,6 +118,11 @@ public final class HostMonitor implements AutoCloseable {
                 .map(HostContact::status);
     }
 
+    /** Returns why the latest poll of a host failed, or an empty string if it did not fail. */
+    public String failure(HostImage host) {
+        return contact(host).map(HostContact::failure).orElse("");
+    }
+
     @Override
     public void close() {
         task.stop();

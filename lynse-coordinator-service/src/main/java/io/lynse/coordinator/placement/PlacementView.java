@@ -107,7 +107,7 @@ public record PlacementView(
     }
 
     /** Returns the number of members that each group can have on the eligible hosts. */
-    int achievableMembers() {
+    public int achievableMembers() {
         long eligible = hosts().stream().filter(this::isEligible).count();
         return (int) Math.min(topology().replicationFactor(), eligible);
     }

@@ -23,7 +23,10 @@ import java.util.regex.Pattern;
  * have executed the call. A failure to connect is definite. A connection that breaks after data was
  * sent leaves the outcome unknown.
  */
-final class CallErrors {
+public final class CallErrors {
+
+    /** The part of a message that identifies a rejected key. */
+    public static final String KEY_REJECTED = "rejects this coordinator's API key";
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
@@ -61,8 +64,7 @@ final class CallErrors {
         if (tlsFailure != null) return unavailable(node + ": " + tlsFailure);
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                    unavailable(
-                            node + " rejects this coordinator's API key: check --shard-api-key");
+                    unavailable(node + " " + KEY_REJECTED + ": check --shard-api-key");
             case UNIMPLEMENTED ->
                     unavailable(
                             node

@@ -2,6 +2,19 @@ Status:
   description: The state of the nodes, as this process observes it.
   errorFormat: Log
   routes:
+    GET /api/v1/cluster/health:
+      summary: List the problems of the cluster, each with its cause and an action
+      description: If a wait times out, the status is 503 and the body is the same.
+      query:
+        wait_for~: {type: string, enum: [healthy, degraded], description: Waits for this status or a better one.}
+        timeout~: {type: string, example: 1s, description: The longest wait. The default is 30s and the maximum is 5m.}
+      json:
+        data:
+          status: {type: string, enum: [healthy, degraded, down]}
+          timed_out: boolean
+          problems:
+            - {code: string, severity: {type: string, enum: [critical, warning, info]}, subject: string, groups: [string],
+               cause: string, action: string, command~: string}
     GET /api/v1/cluster/status:
       summary: Summarize the cluster
       json:

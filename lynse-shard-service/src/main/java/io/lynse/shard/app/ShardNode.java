@@ -89,6 +89,7 @@ import java.util.function.Supplier;
     BootFeatures.class,
     HttpApi.class,
     BackupRoutes.class,
+    ShardNodeHealth.class,
     ShardNodeStreams.class,
     StandaloneOverview.class
 })

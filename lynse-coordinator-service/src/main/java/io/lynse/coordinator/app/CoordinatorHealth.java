@@ -1,0 +1,39 @@
+package io.lynse.coordinator.app;
+
+import io.lynse.coordinator.config.CoordinatorSettings;
+import io.lynse.coordinator.diagnosis.ClusterObserver;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.restore.RestoreService;
+import io.lynse.http.health.HealthController;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import java.util.ArrayList;
+
+/** Adds the health route to a {@link CoordinatorNode}. */
+@Configuration(proxyBeanMethods = false)
+class CoordinatorHealth {
+
+    @Bean
+    HealthController healthController(
+            CoordinatorSettings settings,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            ClusterStatusController status,
+            RestoreService restores,
+            ObjectProvider<HostMonitor> hosts) {
+        HostMonitor monitor = hosts.getIfAvailable();
+        String name = monitor == null ? "this coordinator" : settings.coordinatorId();
+        var observer = new ClusterObserver(name, authority, health, monitor);
+        return new HealthController(
+                () -> {
+                    var reported = new ArrayList<>(status.metadataProblems());
+                    reported.addAll(ClusterUploads.problems(authority.image(), health));
+                    return observer.diagnose(reported, restores.progress().orElse(null));
+                });
+    }
+}

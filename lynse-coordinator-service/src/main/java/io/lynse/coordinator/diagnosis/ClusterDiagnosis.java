@@ -1,0 +1,199 @@
+package io.lynse.coordinator.diagnosis;
+
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.http.health.HealthCode;
+import io.lynse.http.health.HealthProblem;
+import io.lynse.http.health.HealthProblem.Level;
+import io.lynse.http.health.HealthReport;
+import io.lynse.http.health.StorageProblems;
+import io.lynse.model.cluster.UploadReport;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/**
+ * Reduces observations to few problems, each with an action that ends it.
+ *
+ * <p>The diagnosis runs from causes to effects: nodes, members, the metadata, shard groups and
+ * uploads. Each step omits what an earlier step explains. For example, the stale replicas and the
+ * missing primaries of a dead node are part of that node's problem.
+ */
+final class ClusterDiagnosis {
+
+    private ClusterDiagnosis() {}
+
+    static HealthReport of(ClusterObservation seen) {
+        // Equal nodes need the quorum to place replicas. /api/v1/cluster/status has the same rule.
+        boolean down =
+                !seen.groups().stream().allMatch(seen::acceptsWrites)
+                        || (seen.hasEqualNodes() && !seen.hasQuorum());
+        var nodes = new NodeFaults(seen);
+        var members = new MemberFaults(seen, nodes);
+        var problems = new ArrayList<HealthProblem>();
+        if (seen.restoreProgress() != null) {
+            // Until the restore is complete, the primaries are placeholders and the replicas are
+            // empty.
+            problems.add(StorageProblems.restoreRunning(seen.restoreProgress()));
+            nodes.problems().stream()
+                    .filter(problem -> !problem.code().equals("other_node"))
+                    .forEach(problems::add);
+            return HealthReport.of(down, problems);
+        }
+        problems.addAll(nodes.problems());
+        problems.addAll(members.problems());
+        problems.addAll(new MetadataFaults(seen, nodes, members).problems());
+        problems.addAll(missingPrimaries(seen, nodes));
+        missingMembers(seen).ifPresent(problems::add);
+        failingUploads(seen).ifPresent(problems::add);
+        storeSettings(seen).ifPresent(problems::add);
+        return HealthReport.of(down, problems);
+    }
+
+    private static List<HealthProblem> missingPrimaries(ClusterObservation seen, NodeFaults nodes) {
+        Map<ProblemCode, List<SeenGroup>> byCode = new EnumMap<>(ProblemCode.class);
+        Map<ProblemCode, String> reasons = new EnumMap<>(ProblemCode.class);
+        for (SeenGroup group : seen.groups()) {
+            Problem problem = group.primaryProblem();
+            if (problem == null) continue;
+            if (nodes.includes(group.primary().node()) && !blocksPromotion(problem.code()))
+                continue;
+            byCode.computeIfAbsent(problem.code(), _ -> new ArrayList<>()).add(group);
+            reasons.putIfAbsent(problem.code(), problem.message());
+        }
+        var problems = new ArrayList<HealthProblem>();
+        byCode.forEach(
+                (code, groups) -> {
+                    List<String> ids = groups.stream().map(SeenGroup::id).toList();
+                    problems.add(
+                            HealthProblem.of(
+                                    code,
+                                    Level.CRITICAL,
+                                    Phrases.list(ids),
+                                    ids,
+                                    "There is no working primary in "
+                                            + Phrases.shardGroups(ids)
+                                            + Phrases.detail(reasons.getOrDefault(code, "")),
+                                    actionWithoutPrimary(code, seen.hasQuorum())));
+                });
+        return problems;
+    }
+
+    /** Returns whether the code is a fault of its own, even if the primary's node has failed. */
+    private static boolean blocksPromotion(ProblemCode code) {
+        return code == ProblemCode.NO_INTACT_MEMBER
+                || code == ProblemCode.WAITING_FOR_WITNESS
+                || code == ProblemCode.RESTARTED_MEMBER_BEHIND;
+    }
+
+    private static String actionWithoutPrimary(ProblemCode code, boolean hasQuorum) {
+        return switch (code) {
+            case NOT_PROBED -> "Wait a few seconds for the first health probe";
+            case PROMOTION_PENDING ->
+                    hasQuorum
+                            ? "Wait a few seconds for the promotion"
+                            : "Restore the metadata quorum, which a promotion needs";
+            case PRIMARY_FAILURE_UNCONFIRMED ->
+                    "Wait a few seconds. If the problem persists, check the network between this"
+                            + " coordinator and the primary";
+            case WAITING_FOR_WITNESS ->
+                    "Start another in-sync member. If all others are permanently lost, run lynse"
+                            + " cluster force-promote for the restarted member";
+            case RESTARTED_MEMBER_BEHIND ->
+                    "Start the member that has the newest data. If it is permanently lost, see \"A"
+                        + " primary restored from an old disk\" in docs/operations/corruption.md";
+            case NO_INTACT_MEMBER ->
+                    "Start any in-sync member that is down, and restart a member whose fsync"
+                            + " failed. Otherwise, see \"Manual repair\" in"
+                            + " docs/operations/corruption.md";
+            default ->
+                    "Check the primary's log. If the problem persists, restart the primary's node";
+        };
+    }
+
+    private static Optional<HealthProblem> missingMembers(ClusterObservation seen) {
+        int minimum = seen.durability().minActiveMembers();
+        List<String> rejecting = smallerThan(seen, _ -> minimum);
+        if (!rejecting.isEmpty()) {
+            return Optional.of(
+                    HealthProblem.of(
+                                    ProblemCode.TOO_FEW_ACTIVE_MEMBERS,
+                                    Level.CRITICAL,
+                                    Phrases.list(rejecting),
+                                    rejecting,
+                                    "Writes to %s fail, because they need %d members (min_active_members)"
+                                            .formatted(Phrases.shardGroups(rejecting), minimum),
+                                    (seen.hasEqualNodes()
+                                                    ? "Add a node with the ingest role"
+                                                    : "Add a replica with lynse cluster"
+                                                            + " add-replica")
+                                            + ", or accept fewer copies of each write by lowering"
+                                            + " the minimum")
+                            .withCommand(
+                                    "lynse cluster set-min-active-members "
+                                            + seen.groups().stream()
+                                                    .mapToInt(group -> group.members().size())
+                                                    .min()
+                                                    .orElseThrow()));
+        }
+        List<String> small = smallerThan(seen, SeenGroup::wantedMembers);
+        if (small.isEmpty()) return Optional.empty();
+        return Optional.of(
+                HealthProblem.of(
+                        HealthCode.REPLICA_MISSING,
+                        Level.WARNING,
+                        Phrases.list(small),
+                        small,
+                        "There are fewer members than the replication factor in "
+                                + Phrases.shardGroups(small),
+                        "Wait until the cluster has placed the replicas, which needs a metadata"
+                                + " quorum"));
+    }
+
+    private static List<String> smallerThan(
+            ClusterObservation seen, ToIntFunction<SeenGroup> size) {
+        return seen.groups().stream()
+                .filter(group -> group.members().size() < size.applyAsInt(group))
+                .map(SeenGroup::id)
+                .toList();
+    }
+
+    /** All writers use one store, so their failures are one problem. */
+    private static Optional<HealthProblem> failingUploads(ClusterObservation seen) {
+        var failing = new ArrayList<UploadReport>();
+        var groups = new ArrayList<String>();
+        for (SeenMember member : seen.members()) {
+            UploadReport uploads = member.report().uploads();
+            if (uploads == null || !uploads.isFailing()) continue;
+            failing.add(uploads);
+            groups.add(member.group());
+        }
+        if (seen.imageUploads() != null && seen.imageUploads().isFailing())
+            failing.add(seen.imageUploads());
+        return failing.stream()
+                .findFirst()
+                .map(report -> StorageProblems.uploadFailing(report, groups));
+    }
+
+    private static Optional<HealthProblem> storeSettings(ClusterObservation seen) {
+        return seen.reported().stream()
+                .filter(problem -> problem.code() == ProblemCode.OBJECT_STORE_NOT_CONFIGURED)
+                .findFirst()
+                .map(
+                        problem ->
+                                HealthProblem.of(
+                                        problem.code(),
+                                        Level.WARNING,
+                                        "object store",
+                                        List.of(),
+                                        "The object store settings differ: " + problem.message(),
+                                        "Give every process the same object store settings, and"
+                                                + " restart each changed process"));
+    }
+}

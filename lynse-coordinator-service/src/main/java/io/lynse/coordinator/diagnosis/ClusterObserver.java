@@ -1,0 +1,145 @@
+package io.lynse.coordinator.diagnosis;
+
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenGroup;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenOwner;
+import io.lynse.coordinator.diagnosis.ClusterObservation.SeenReport;
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.health.GroupStatus;
+import io.lynse.coordinator.health.NodeStatus;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.metadata.QuorumHealth;
+import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.coordinator.placement.PlacementView;
+import io.lynse.coordinator.shardclient.ChecksumStatus;
+import io.lynse.coordinator.shardclient.NodeReport;
+import io.lynse.coordinator.status.NodeState;
+import io.lynse.coordinator.status.Problem;
+import io.lynse.coordinator.status.ProblemCode;
+import io.lynse.http.health.HealthReport;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.metadata.HostImage;
+import io.lynse.metadata.MemberImage;
+import io.lynse.metadata.ShardGroupImage;
+import io.lynse.metadata.Topology;
+import io.lynse.model.cluster.RaftRole;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects a coordinator's latest observations for {@link ClusterDiagnosis}. Contacts no peer. */
+public final class ClusterObserver {
+
+    private static final Problem NOT_PROBED = new Problem(ProblemCode.NOT_PROBED, "not probed yet");
+
+    private final String name;
+    private final MetadataAuthority authority;
+    private final ClusterHealth health;
+    private final @Nullable HostMonitor monitor;
+
+    /**
+     * Creates the observer.
+     *
+     * @param name the name of this coordinator
+     * @param monitor null unless the cluster consists of equal nodes
+     */
+    public ClusterObserver(
+            String name,
+            MetadataAuthority authority,
+            ClusterHealth health,
+            @Nullable HostMonitor monitor) {
+        this.name = name;
+        this.authority = authority;
+        this.health = health;
+        this.monitor = monitor;
+    }
+
+    /**
+     * Diagnoses the cluster.
+     *
+     * @param reported the problems of the metadata and of store settings
+     * @param restoreProgress the progress of the running restore of the cluster, or null
+     */
+    public HealthReport diagnose(List<Problem> reported, @Nullable String restoreProgress) {
+        ClusterImage image = authority.image();
+        var hosts = new ArrayList<SeenHost>();
+        int wantedMembers = 1;
+        if (monitor != null) {
+            PlacementView view = monitor.view();
+            image = view.image();
+            wantedMembers = view.achievableMembers();
+            for (HostImage host : view.hosts()) {
+                hosts.add(new SeenHost(host.name(), view.livenessOf(host), monitor.failure(host)));
+            }
+        }
+        Topology topology = image.topology();
+        var groups = new ArrayList<SeenGroup>();
+        for (ShardGroupImage group : image.groups().values())
+            groups.add(group(group, wantedMembers, topology));
+        return ClusterDiagnosis.of(
+                new ClusterObservation(
+                        name,
+                        image.durability(),
+                        hosts,
+                        groups,
+                        authority.quorumHealth().owners().stream()
+                                .map(owner -> owner(owner, topology))
+                                .toList(),
+                        reported,
+                        health.imageUploads().orElse(null),
+                        restoreProgress));
+    }
+
+    private SeenGroup group(ShardGroupImage group, int wantedMembers, @Nullable Topology topology) {
+        GroupStatus status = health.group(group.id()).orElse(null);
+        return new SeenGroup(
+                group.id().value(),
+                status == null ? NOT_PROBED : status.problem(),
+                group.members().stream().map(member -> member(group, member, topology)).toList(),
+                wantedMembers,
+                health.checksumStatus(group)
+                        .map(ChecksumStatus::differingMembers)
+                        .orElse(List.of()));
+    }
+
+    private SeenMember member(
+            ShardGroupImage group, MemberImage member, @Nullable Topology topology) {
+        NodeStatus status = health.node(member.uri()).orElse(null);
+        return new SeenMember(
+                group.id().value(),
+                member.uri(),
+                nodeName(member.uri(), topology),
+                group.activeMembers().contains(member),
+                status == null ? NodeState.UNKNOWN : status.state(),
+                status == null ? "" : status.reason(),
+                status == null ? SeenReport.NONE : report(status));
+    }
+
+    private static SeenReport report(NodeStatus status) {
+        NodeReport report = status.report();
+        if (report == null || !status.isHealthy()) return SeenReport.NONE;
+        return new SeenReport(
+                report.diskFull(),
+                report.integrity(),
+                report.unverified(),
+                status.fallbackReason(),
+                report.unreachableMembers(),
+                report.rebuild(),
+                report.uploads());
+    }
+
+    private static SeenOwner owner(QuorumHealth.Owner owner, @Nullable Topology topology) {
+        return new SeenOwner(
+                nodeName(owner.address().uri(), topology),
+                owner.role() != RaftRole.NONE,
+                owner.error(),
+                owner.lost());
+    }
+
+    private static String nodeName(String uri, @Nullable Topology topology) {
+        return topology == null ? uri : topology.hostOf(uri).map(HostImage::name).orElse(uri);
+    }
+}

@@ -1,0 +1,60 @@
+package io.lynse.shard.app;
+
+import io.lynse.engine.Engine;
+import io.lynse.engine.EngineHealth;
+import io.lynse.http.health.HealthController;
+import io.lynse.shard.diagnosis.LocalDiagnosis;
+import io.lynse.shard.membership.NodeMembership;
+import io.lynse.shard.metadata.MetadataOwner;
+import io.lynse.shard.replica.MemberDriver;
+import io.lynse.shard.restore.StandaloneRestore;
+import io.lynse.shard.upload.CheckpointUploader;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Adds the health route to a {@link ShardNode}. */
+@Configuration(proxyBeanMethods = false)
+class ShardNodeHealth {
+
+    @Bean
+    HealthController healthController(
+            Engine engine,
+            NodeMembership membership,
+            MemberDriver member,
+            MetadataOwner owner,
+            CheckpointUploader uploader,
+            StandaloneRestore restore) {
+        return new HealthController(
+                () -> {
+                    var assignment = membership.state().persistent().assignment();
+                    return new LocalDiagnosis(
+                                    assignment == null ? null : assignment.view().group().value(),
+                                    engine.quarantine(),
+                                    fatalFailure(engine, member, owner),
+                                    engine.health().diskLevel(),
+                                    unavailableCollections(engine.health()),
+                                    uploader.report().orElse(null),
+                                    restore.progress().orElse(null))
+                            .report();
+                });
+    }
+
+    private static @Nullable String fatalFailure(
+            Engine engine, MemberDriver member, MetadataOwner owner) {
+        if (member.failure() != null) return "replication stopped: " + member.failure();
+        if (owner.hasFailed()) return "its metadata owner has stopped";
+        return engine.health().fatalFailure();
+    }
+
+    private static Map<String, String> unavailableCollections(EngineHealth health) {
+        var reasons = new HashMap<String, String>();
+        health.unavailableCollections()
+                .forEach((name, reason) -> reasons.put(name.toString(), reason));
+        return reasons;
+    }
+}
