@@ -1,0 +1,121 @@
+// The form that browses or searches a collection. It shows an error below the input that caused it.
+import { html, nothing, render } from '../../vendor/lit-html.js';
+import { BROWSE_ALL } from './query.js';
+
+/**
+ * @typedef {import('./query.js').Mode} Mode
+ * @typedef {import('./query.js').Query} Query
+ * @typedef {import('./request.js').InputProblem} InputProblem
+ */
+
+/** @type {Record<Mode, {title: string, label?: string, placeholder?: string}>} */
+const MODES = {
+  browse: { title: 'Browse' },
+  row: { title: 'By row', label: 'Row id', placeholder: '7, or "7" for a string id' },
+  vector: { title: 'By vector', label: 'Vector', placeholder: '[0.1, 0.2, 0.3]' },
+  text: { title: 'By text', label: 'Text', placeholder: 'Words to find in the fields' },
+};
+
+export class QueryForm {
+  element = document.createElement('form');
+  #draft = BROWSE_ALL;
+  /**
+   * The input of each mode, so that a change of mode loses nothing.
+   * @type {Map<Mode, string>}
+   */
+  #inputs = new Map();
+  /** @type {InputProblem | null} */
+  #problem = null;
+
+  /** @param {(query: Query) => void} submit */
+  constructor(submit) {
+    this.element.className = 'card stack';
+    this.element.addEventListener('submit', (event) => {
+      event.preventDefault();
+      submit({ ...this.#draft, cursor: '' });
+    });
+  }
+
+  /** @param {Query} query */
+  setQuery(query) {
+    this.#draft = query;
+    this.#problem = null;
+    this.#render();
+  }
+
+  /** @param {InputProblem} problem */
+  showProblem(problem) {
+    this.#problem = problem;
+    this.#render();
+    /** @type {HTMLElement | null} */ (this.element.querySelector('[aria-invalid="true"]'))?.focus();
+  }
+
+  /** @param {Mode} mode */
+  #selectMode(mode) {
+    this.#inputs.set(this.#draft.mode, this.#draft.input);
+    this.setQuery({ ...this.#draft, mode, input: this.#inputs.get(mode) ?? '' });
+    if (mode === 'browse') this.element.requestSubmit();
+    else /** @type {HTMLElement | null} */ (this.element.querySelector('#input'))?.focus();
+  }
+
+  #render() {
+    const { mode } = this.#draft;
+    const { label, placeholder = '' } = MODES[mode];
+    render(
+      html`
+        <div class="row" role="group" aria-label="Mode">
+          ${/** @type {Mode[]} */ (Object.keys(MODES)).map(
+            (name) => html`
+              <button type="button" aria-pressed=${name === mode} @click=${() => this.#selectMode(name)}
+              >${MODES[name].title}</button>
+            `,
+          )}
+        </div>
+        ${label ? this.#field('input', label, placeholder) : nothing}
+        ${this.#problemNotice('input')}
+        <div class="row options">
+          ${this.#field('where', 'Filter', "year >= 2025 AND tags CONTAINS 'red'")}
+          ${label ? this.#field('k', 'k', '') : nothing}
+          <button class="primary" type="submit">${label ? 'Search' : 'Apply'}</button>
+        </div>
+        ${this.#problemNotice('where')} ${this.#problemNotice('k')}
+      `,
+      this.element,
+    );
+  }
+
+  /**
+   * @param {InputProblem['field']} name
+   * @param {string} label
+   * @param {string} placeholder
+   */
+  #field(name, label, placeholder) {
+    const invalid = this.#problem?.field === name;
+    /** @param {{target: HTMLInputElement}} event */
+    const edit = ({ target }) => {
+      this.#draft = { ...this.#draft, [name]: target.value };
+      this.#render();
+    };
+    return html`
+      <label class="field ${name}">
+        ${label}
+        <input id=${name} class="mono" autocomplete="off" autocapitalize="off" spellcheck="false"
+          placeholder=${placeholder} aria-invalid=${invalid} aria-describedby=${invalid ? `${name}-problem` : nothing}
+          .value=${this.#draft[name]} @input=${edit}>
+      </label>
+    `;
+  }
+
+  /** @param {InputProblem['field']} name */
+  #problemNotice(name) {
+    if (this.#problem?.field !== name) return nothing;
+    const { message, advice, excerpt } = this.#problem;
+    return html`
+      <div id="${name}-problem" class="notice critical" role="alert">
+        <strong>${message}</strong>
+        ${excerpt ? html`<pre>${excerpt.before}<mark>${excerpt.at}</mark>${excerpt.after}</pre>` : nothing}
+        ${advice ? html`<div>${advice}</div>` : nothing}
+      </div>
+    `;
+  }
+}

@@ -1,0 +1,100 @@
+// Reads and searches the rows of one collection through the HTTP API.
+import { post } from '../../lib/api.js';
+import { BM25, vectorScoreKind } from './scores.js';
+
+const PAGE_ROWS = 25;
+
+/**
+ * @typedef {import('./row-id.js').RowId} RowId
+ * @typedef {import('./request.js').RowRequest} RowRequest
+ * @typedef {{id: RowId, fields: Record<string, unknown>, vector?: number[], score?: number | null}} Row
+ * @typedef {{rows: Row[], matches: number, nextCursor: string | null}} Page
+ * @typedef {{rows: Row[], scoreKind: import('./scores.js').ScoreKind, elapsedMillis: number, sourceId?: RowId}} Hits
+ */
+
+export class RowSource {
+  #names;
+
+  /** @param {import('./query.js').CollectionName} collection */
+  constructor(collection) {
+    this.#names = { database_name: collection.database, collection_name: collection.name };
+  }
+
+  /**
+   * @param {RowRequest} request
+   * @param {AbortSignal} signal
+   * @returns {Promise<Page | Hits>}
+   */
+  async run(request, signal) {
+    const { where } = request;
+    if (request.mode === 'browse') return this.#page(where, request.cursor, signal);
+    const { k } = request;
+    if (request.mode === 'text') {
+      return { ...(await this.#search('/bm25_search', { text: request.text, k, where }, signal)), scoreKind: BM25 };
+    }
+    // The metric is read for each search, because building an index changes it.
+    const [vector, index] = await Promise.all([
+      request.mode === 'row' ? this.vector(request.id, signal) : request.vector,
+      this.#call('/index_mode', {}, signal),
+    ]);
+    return {
+      ...(await this.#search('/search', { vector, k, where }, signal)),
+      scoreKind: vectorScoreKind(index.index_mode),
+      sourceId: request.mode === 'row' ? request.id : undefined,
+    };
+  }
+
+  /**
+   * @param {RowId} id
+   * @param {AbortSignal} signal
+   * @returns {Promise<number[]>}
+   */
+  async vector(id, signal) {
+    const [vectors] = (await this.#call('/read_by_only_id', { id: [id] }, signal)).item;
+    return vectors[0];
+  }
+
+  /**
+   * Uses /query_vectors, because in the result of /query the row's id hides a field named `id`.
+   * @param {string | undefined} where
+   * @param {string} cursor
+   * @param {AbortSignal} signal
+   * @returns {Promise<Page>}
+   */
+  async #page(where, cursor, signal) {
+    const body = { where, limit: PAGE_ROWS, cursor: cursor || undefined, include_deleted: false };
+    const [page, { count }] = await Promise.all([
+      this.#call('/query_vectors', body, signal),
+      this.#call('/count', { where }, signal),
+    ]);
+    /** @type {[number[][], RowId[], Row['fields'][]]} */
+    const [vectors, ids, fields] = page.result;
+    const rows = ids.map((id, row) => ({ id, fields: fields[row] ?? {}, vector: vectors[row] }));
+    return { rows, matches: count, nextCursor: page.next_cursor };
+  }
+
+  /**
+   * @param {string} path
+   * @param {object} body
+   * @param {AbortSignal} signal
+   * @returns {Promise<{rows: Row[], elapsedMillis: number}>}
+   */
+  async #search(path, body, signal) {
+    const start = performance.now();
+    const response = await this.#call(path, { ...body, return_fields: true }, signal);
+    const elapsedMillis = performance.now() - start;
+    /** @type {{ids: RowId[], scores: (number | null)[], fields: Row['fields'][]}} */
+    const { ids, scores, fields } = response.items;
+    return { rows: ids.map((id, row) => ({ id, fields: fields[row] ?? {}, score: scores[row] })), elapsedMillis };
+  }
+
+  /**
+   * @param {string} path
+   * @param {object} body
+   * @param {AbortSignal} signal
+   * @returns {Promise<any>}
+   */
+  async #call(path, body, signal) {
+    return (await post(path, { ...this.#names, ...body }, signal)).params;
+  }
+}
