@@ -66,6 +66,8 @@
     <t-digest.version>3.3</t-digest.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
+    <lit-html.version>3.3.2</lit-html.version>
+    <uplot.version>1.6.30</uplot.version>
     <lucene.version>10.6.0</lucene.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>

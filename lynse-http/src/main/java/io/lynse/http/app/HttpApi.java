@@ -3,6 +3,7 @@ package io.lynse.http.app;
 import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.blob.BlobRoutes;
+import io.lynse.http.console.ConsoleFilter;
 import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
@@ -45,6 +46,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -53,8 +55,8 @@ import java.util.function.Supplier;
  * by {@link ServeOptions#application}, and provides two beans: a {@link Backend} and a {@link
  * ServiceInfo}.
  *
- * <p>A request passes the filters in this order: request id and timer, shipper protocol, API key,
- * body limits.
+ * <p>A request passes the filters in this order: request id and timer, shipper protocol, console
+ * files, API key, body limits.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties({
@@ -226,9 +228,16 @@ public class HttpApi {
     }
 
     @Bean
+    FilterRegistrationBean<ConsoleFilter> consoleFilter() {
+        FilterRegistrationBean<ConsoleFilter> registration = registered(new ConsoleFilter(), 2);
+        registration.setUrlPatterns(List.of("/console/*"));
+        return registration;
+    }
+
+    @Bean
     FilterRegistrationBean<ApiKeyFilter> apiKeyFilter(HttpApiSettings settings) {
         FilterRegistrationBean<ApiKeyFilter> registration =
-                registered(new ApiKeyFilter(settings.keys()), 2);
+                registered(new ApiKeyFilter(settings.keys()), 3);
         registration.setEnabled(settings.apiKey() != null);
         return registration;
     }
@@ -248,7 +257,7 @@ public class HttpApi {
                         settings.payloadLimit().toBytes(),
                         settings.requestTimeout(),
                         budgets::request),
-                3);
+                4);
     }
 
     @Bean

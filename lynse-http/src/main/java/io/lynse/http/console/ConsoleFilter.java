@@ -1,0 +1,98 @@
+package io.lynse.http.console;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.context.request.ServletWebRequest;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Answers GET and HEAD requests for the console's files, which contain no data.
+ *
+ * <p>This filter runs before the checks of the API key, the node's roles and a running restore, so
+ * those checks need no exemptions. Every request that does not name a file continues to them.
+ */
+public final class ConsoleFilter implements Filter {
+
+    private static final String PATH = "/console/";
+    private static final String PATH_WITHOUT_SLASH = "/console";
+
+    private static final String CONTENT_SECURITY_POLICY =
+            String.join(
+                    "; ",
+                    "default-src 'none'",
+                    "script-src 'self'",
+                    "style-src 'self'",
+                    "img-src 'self' data:",
+                    "connect-src 'self'",
+                    "base-uri 'none'",
+                    "form-action 'none'",
+                    "frame-ancestors 'none'",
+                    "require-trusted-types-for 'script'",
+                    "trusted-types lit-html");
+
+    /** Matches gzip in Accept-Encoding, unless its weight is zero. */
+    private static final Pattern GZIP =
+            Pattern.compile("(?i)(^|,)\\s*gzip\\s*(,|$|;\\s*q=(1|0\\.0*[1-9]))");
+
+    private final ConsoleFiles files = new ConsoleFiles();
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        if (!answer((HttpServletRequest) request, (HttpServletResponse) response)) {
+            chain.doFilter(request, response);
+        }
+    }
+
+    private boolean answer(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        boolean get = request.getMethod().equals("GET");
+        if (!get && !request.getMethod().equals("HEAD")) return false;
+        String path = request.getRequestURI();
+        // With HEAD, a log shipper checks whether an Elasticsearch index of this name exists.
+        if (get && path.equals(PATH_WITHOUT_SLASH)) {
+            // A relative location keeps the prefix that a reverse proxy has removed.
+            response.setStatus(HttpServletResponse.SC_FOUND);
+            response.setHeader("Location", "console/");
+            return true;
+        }
+        if (!path.startsWith(PATH)) return false;
+        Optional<ConsoleFile> file =
+                files.find(path.equals(PATH) ? "index.html" : path.substring(PATH.length()));
+        if (file.isPresent()) send(file.get(), request, response);
+        return file.isPresent();
+    }
+
+    private static void send(
+            ConsoleFile file, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        response.setHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY);
+        response.setHeader("X-Content-Type-Options", "nosniff");
+        response.setHeader("Referrer-Policy", "no-referrer");
+        // File names have no version, so the browser must revalidate to notice an upgrade.
+        response.setHeader("Cache-Control", "no-cache");
+        response.setHeader("Vary", "Accept-Encoding");
+        if (new ServletWebRequest(request, response).checkNotModified(file.etag())) return;
+
+        boolean gzip = acceptsGzip(request.getHeader("Accept-Encoding"));
+        if (gzip) response.setHeader("Content-Encoding", "gzip");
+        byte[] body = file.body(gzip);
+        response.setContentType(file.contentType());
+        response.setContentLength(body.length);
+        response.getOutputStream().write(body);
+    }
+
+    private static boolean acceptsGzip(@Nullable String acceptEncoding) {
+        return acceptEncoding != null && GZIP.matcher(acceptEncoding).find();
+    }
+}
