@@ -29,7 +29,9 @@ class ConsoleFilesIT {
 
     @BeforeAll
     static void start() {
-        server = new TestServer(new InMemoryDatabases(false), Map.of("lynse.http.api-key", "secret"));
+        server =
+                new TestServer(
+                        new InMemoryDatabases(false), Map.of("lynse.http.api-key", "secret"));
     }
 
     @AfterAll
