@@ -67,7 +67,8 @@ print_failed_tests() {
 # install_packages [COMMAND:PACKAGE]...: installs the missing Debian packages that both scripts need, and those given.
 install_packages() {
   local pair missing=()
-  for pair in mvn:maven git:git python3:python3 curl:curl npm:npm unzip:unzip "$@"; do
+  for pair in mvn:maven git:git python3:python3 curl:curl npm:npm unzip:unzip \
+    chromium:chromium chromedriver:chromium-driver "$@"; do
     command -v "${pair%%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   python3 -c 'import ensurepip, venv' 2>/dev/null || missing+=(python3-venv)
