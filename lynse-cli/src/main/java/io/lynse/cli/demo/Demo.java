@@ -118,7 +118,8 @@ final class Demo {
                 uri, searchFile());
         out.printf("  bin/lynse query --url %s 'level=error | stats count by host'%n", uri);
         out.printf("  bin/lynse tail --url %s%n", uri);
-        out.printf("%nPress Ctrl-C to stop the cluster and delete its data.%n");
+        out.printf("%nOpen the console in a browser: %s/console/%n", uri);
+        out.printf("Press Ctrl-C to stop the cluster and delete its data.%n");
     }
 
     private Path searchFile() {

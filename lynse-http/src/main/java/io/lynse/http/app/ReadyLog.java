@@ -7,8 +7,8 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.Environment;
 
 /**
- * Logs the end of startup with the HTTP address and the heap size. The text log omits Spring's own
- * messages.
+ * Logs the end of startup with the HTTP address, the heap size and the console's URL. The text log
+ * omits Spring's own messages.
  */
 final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
 
@@ -21,6 +21,23 @@ final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
                 .addKeyValue("host", environment.getProperty("server.address"))
                 .addKeyValue("port", environment.getProperty("local.server.port", Integer.class))
                 .addKeyValue("heap_max_mb", Runtime.getRuntime().maxMemory() >> 20)
+                .addKeyValue("console", consoleUrl(environment))
                 .log("server started");
+    }
+
+    /** Returns a URL that works in a browser on the server's own machine. */
+    static String consoleUrl(Environment environment) {
+        String address = environment.getProperty("server.address", "0.0.0.0");
+        String host =
+                switch (address) {
+                    case "0.0.0.0", "::", "[::]" -> "localhost";
+                    default ->
+                            address.contains(":") && !address.startsWith("[")
+                                    ? "[" + address + "]"
+                                    : address;
+                };
+        String scheme = environment.containsProperty("server.ssl.bundle") ? "https" : "http";
+        return "%s://%s:%s/console/"
+                .formatted(scheme, host, environment.getProperty("local.server.port"));
     }
 }
