@@ -42,7 +42,7 @@ record DefaultPort(int port) implements IDefaultValueProvider {
     public @Nullable String defaultValue(ArgSpec argument) {
         if (!(argument instanceof OptionSpec option)) return null;
         return switch (option.longestName()) {
-            case "--url", "--server" -> "http://127.0.0.1:" + port;
+            case "--url" -> "http://127.0.0.1:" + port;
             case "--port" -> String.valueOf(port);
             default -> null;
         };

@@ -3,6 +3,7 @@ package io.lynse.cli;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.LynseUnreachable;
+import io.lynse.cli.status.NodeSummary;
 
 import tools.jackson.databind.JsonNode;
 

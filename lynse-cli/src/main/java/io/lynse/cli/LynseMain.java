@@ -9,6 +9,7 @@ import io.lynse.cli.demo.DemoCommand;
 import io.lynse.cli.ingest.IngestCommand;
 import io.lynse.cli.query.QueryCommand;
 import io.lynse.cli.query.TailCommand;
+import io.lynse.cli.status.StatusCommand;
 import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -114,10 +115,11 @@ public final class LynseMain implements Runnable {
             case AdoptionFailedException error ->
                     command.getErr().println("lynse: " + error.getMessage());
             case HttpStatusException error ->
-                    command.getErr().println("lynse: " + error.getMessage());
+                    command.getErr().println("lynse: " + error.explanation());
             case LogRequestException error ->
                     command.getErr().println("lynse: " + error.getMessage());
-            case LynseUnreachable error -> command.getErr().println("lynse: " + error.getMessage());
+            case LynseUnreachable error ->
+                    command.getErr().println("lynse: " + error.explanation());
             case DatasetException error -> command.getErr().println("lynse: " + error.getMessage());
             default -> throw failure;
         }

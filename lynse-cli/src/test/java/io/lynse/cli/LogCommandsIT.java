@@ -256,7 +256,7 @@ class LogCommandsIT {
     void statusOmitsTheNodeTableUnlessTheNodesAreEqual() {
         respond("/cluster_info", 200, "{\"params\":{}}");
         respond("/api/v1/cluster/status", 200, "{\"data\":{\"nodes\":[{\"id\":\"a\"}]}}");
-        assertThat(run("status")).isZero();
+        assertThat(run("status", "--verbose")).isZero();
         assertThat(out.toString().lines()).containsExactly("metadata version ?, ? buckets");
     }
 

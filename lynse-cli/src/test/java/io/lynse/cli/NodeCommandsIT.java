@@ -61,7 +61,7 @@ class NodeCommandsIT {
                          "moves": [{"group": "g03", "to": "node-1", "bytes_done": 512, "bytes_total": 2048},
                                    {"group": "g04", "to": "node-1", "bytes_done": 0, "bytes_total": 0}]}
                         """));
-        assertThat(run("status")).as("%s", err).isZero();
+        assertThat(run("status", "--verbose")).as("%s", err).isZero();
         assertThat(out.toString().lines())
                 .containsExactly(
                         "metadata version 12, 256 buckets",
@@ -80,13 +80,13 @@ class NodeCommandsIT {
     @Test
     void statusShowsThatThereIsNoLeader() {
         respondInTurn(node("up", 0, 1));
-        assertThat(run("status")).isZero();
+        assertThat(run("status", "--verbose")).isZero();
         assertThat(out.toString()).contains("1 node, no leader");
     }
 
     @Test
     void statusOfOtherLayoutsHasNoNodeTable() {
-        assertThat(run("status")).isZero();
+        assertThat(run("status", "--verbose")).isZero();
         assertThat(out.toString().lines()).containsExactly("metadata version 12, 256 buckets");
         assertThat(err.toString()).isEmpty();
     }
@@ -101,7 +101,7 @@ class NodeCommandsIT {
                         {"status": "degraded", "index_count": 2, "pending_uploads": 3, "nodes": [{"id": "n1"}],
                          "object_store": {"location": "s3://b/", "restore_point_age_seconds": 75, "last_error": "denied"}}
                         """));
-        assertThat(run("status")).as("%s", err).isZero();
+        assertThat(run("status", "--verbose")).as("%s", err).isZero();
         assertThat(out.toString().lines())
                 .containsExactly(
                         "single node n1, degraded, indexes: 2",

@@ -13,11 +13,15 @@ import java.time.Duration;
 public final class ConnectionOptions {
 
     @Option(
-            names = {"--url", "--server"},
+            names = "--url",
             paramLabel = "URL",
             description = "the URL of any node or coordinator; default ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it, by default from DefaultPort
     private String url;
+
+    // As a second name of --url, the longer name would replace --url in every error message.
+    @Option(names = "--server", paramLabel = "URL", description = "the same as --url")
+    private @Nullable String server;
 
     @Option(
             names = "--api-key",
@@ -51,14 +55,20 @@ public final class ConnectionOptions {
     }
 
     private URI uri(CommandLine command) {
+        if (server != null && command.getParseResult().hasMatchedOption("--url")) {
+            throw new ParameterException(command, "--url and --server cannot be combined");
+        }
+        String address = server == null ? url : server;
         String invalid = "--url must have the form http://HOST:PORT or https://HOST:PORT";
         URI uri;
         try {
-            uri = URI.create(url);
+            uri = URI.create(address);
         } catch (IllegalArgumentException malformed) {
             throw new ParameterException(command, invalid, malformed);
         }
-        if (!url.matches("(?i)https?://.*") || uri.getHost() == null || uri.getPort() > 65_535) {
+        if (!address.matches("(?i)https?://.*")
+                || uri.getHost() == null
+                || uri.getPort() > 65_535) {
             throw new ParameterException(command, invalid);
         }
         return uri;

@@ -1,15 +1,28 @@
 package io.lynse.cli.client;
 
-/** Thrown when the HTTP response status is not 200. */
+/** Thrown when the HTTP response status is not 200, or the body is not from this API. */
 public final class HttpStatusException extends RuntimeException {
 
     private final int status;
     private final boolean hasMessage;
+    private final boolean sentKey;
 
-    HttpStatusException(String path, int status, String error) {
+    HttpStatusException(String path, int status, String error, boolean sentKey) {
         super("%s returned HTTP %d: %s".formatted(path, status, error));
         this.status = status;
         this.hasMessage = !error.isEmpty();
+        this.sentKey = sentKey;
+    }
+
+    /** Returns the message, with the action for a key problem, safe for a terminal. */
+    public String explanation() {
+        String message = TerminalText.escapeExcept(String.valueOf(getMessage()).strip(), "\n");
+        if (status != 401) return message;
+        return message
+                + (sentKey
+                        ? "\nThe server rejected the API key."
+                        : "\nThe server requires an API key, and none was sent.")
+                + " Pass the server's client key with --api-key or LYNSE_API_KEY.";
     }
 
     /** Returns whether a proxy received no valid response from the server. */

@@ -87,14 +87,26 @@ public final class LynseClient implements AutoCloseable {
      * does not exist.
      */
     public Optional<JsonNode> clusterStatus() {
+        JsonNode body = getIfPresent("/api/v1/cluster/status");
+        return body.isMissingNode() ? Optional.empty() : Optional.of(body.path("data"));
+    }
+
+    /** Returns the JSON body of a GET route, or a missing node if the status is 404. */
+    public JsonNode getIfPresent(String path) {
         try {
-            return Optional.of(
-                    JSON.readTree(exchange(request("/api/v1/cluster/status").GET().build()))
-                            .path("data"));
+            return JSON.readTree(exchange(request(path).GET().build()));
         } catch (HttpStatusException failure) {
-            if (failure.isNotFound()) return Optional.empty();
+            if (failure.isNotFound()) return JSON.missingNode();
             throw failure;
+        } catch (JacksonException notJson) {
+            throw new HttpStatusException(
+                    path, 200, "the body is not JSON. Check --url.", apiKey != null);
         }
+    }
+
+    /** Returns the address of the server. */
+    public URI base() {
+        return base;
     }
 
     /** Posts a JSON body to any route and returns the {@code params} of the response. */
@@ -274,7 +286,10 @@ public final class LynseClient implements AutoCloseable {
         }
         if (response.statusCode() != 200) {
             throw new HttpStatusException(
-                    request.uri().getPath(), response.statusCode(), errorText(response.body()));
+                    request.uri().getPath(),
+                    response.statusCode(),
+                    errorText(response.body()),
+                    apiKey != null);
         }
         return response.body();
     }
@@ -287,6 +302,7 @@ public final class LynseClient implements AutoCloseable {
         String text = new String(body, StandardCharsets.UTF_8);
         try {
             JsonNode error = JSON.readTree(text).path("error");
+            if (error.path("message").isString()) return error.path("message").stringValue();
             return error.isString() ? error.stringValue() : text;
         } catch (JacksonException notJson) {
             return text;

@@ -1,4 +1,4 @@
-package io.lynse.cli;
+package io.lynse.cli.status;
 
 import tools.jackson.databind.JsonNode;
 
@@ -27,12 +27,32 @@ final class ObjectStoreSummary {
         return lines;
     }
 
+    /** Like {@link #lines}, but with one line for the uploads, and none per restored group. */
+    static List<String> compactLines(JsonNode status) {
+        JsonNode store = status.path("object_store");
+        if (!store.isObject()) return List.of();
+        var lines = new ArrayList<String>();
+        lines.add(
+                "uploads to %s: %d pending, restore point age %s"
+                        .formatted(
+                                store.path("location").asString("?"),
+                                status.path("pending_uploads").asLong(0),
+                                age(store.path("restore_point_age_seconds"))));
+        String error = store.path("last_error").asString("");
+        if (!error.isEmpty()) lines.add("  last error: " + error);
+        JsonNode restore = status.path("restore");
+        if (restore.isObject()) lines.add("restore: " + progress(restore));
+        return lines;
+    }
+
+    private static String progress(JsonNode restore) {
+        String progress = restore.path("progress").asString("");
+        return progress.isEmpty() ? restore.path("state").asString("?") : progress;
+    }
+
     private static void addRestore(JsonNode restore, List<String> lines) {
         if (!restore.isObject()) return;
-        String progress = restore.path("progress").asString("");
-        lines.add(
-                "  restore            "
-                        + (progress.isEmpty() ? restore.path("state").asString("?") : progress));
+        lines.add("  restore            " + progress(restore));
         for (JsonNode group : restore.path("groups")) {
             JsonNode until = group.path("complete_until");
             lines.add(

@@ -1,6 +1,9 @@
-package io.lynse.cli;
+package io.lynse.cli.status;
+
+import io.lynse.cli.client.TerminalText;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Formats {@code /api/v1/cluster/status} as a table of nodes and a list of replica moves. */
-final class NodeSummary {
+public final class NodeSummary {
 
     private static final List<String> HEADER =
             List.of(
@@ -36,7 +39,7 @@ final class NodeSummary {
         var rows = new ArrayList<List<String>>(List.of(HEADER));
         String leader = "no leader";
         for (JsonNode node : status.path("nodes")) {
-            rows.add(row(node));
+            rows.add(HEADER.stream().map(column -> cell(node, column)).toList());
             if (node.path("leader").asBoolean(false)) leader = "leader " + text(node, "id");
         }
         int count = status.path("nodes").size();
@@ -53,8 +56,24 @@ final class NodeSummary {
         return lines;
     }
 
+    /**
+     * Returns a table that is narrow enough for one screen.
+     *
+     * @param nodes entries of {@code nodes}, each with a {@code version}
+     * @param withLoad whether the nodes report their CPU, heap and disk
+     */
+    static List<String> compactTable(List<JsonNode> nodes, boolean withLoad) {
+        var header = new ArrayList<>(List.of("NODE", "STATE", "VERSION", "PRIMARIES", "REPLICAS"));
+        if (withLoad) header.addAll(List.of("CPU", "HEAP", "DISK FREE"));
+        var rows = new ArrayList<List<String>>(List.of(header));
+        for (JsonNode node : nodes) {
+            rows.add(header.stream().map(column -> cell(node, column)).toList());
+        }
+        return align(rows);
+    }
+
     /** Formats one entry of {@code moves}. The size is unknown until a snapshot transfer starts. */
-    static String move(JsonNode move) {
+    public static String move(JsonNode move) {
         String line = "moving " + text(move, "group") + " to " + text(move, "to");
         long total = move.path("bytes_total").asLong(0);
         if (total <= 0) return line;
@@ -62,29 +81,30 @@ final class NodeSummary {
         return line + ": " + size(done) + " of " + size(total) + " (" + 100 * done / total + "%)";
     }
 
-    private static List<String> row(JsonNode node) {
+    private static String cell(JsonNode node, String column) {
+        // A node that is down reports no load. Zeros would look like an idle node with a full disk.
+        JsonNode load = text(node, "state").equals("down") ? MissingNode.getInstance() : node;
+        return switch (column) {
+            case "NODE" -> text(node, "id");
+            case "ROLES" -> roles(node);
+            case "CPU" -> percent(load.path("cpu_load"));
+            case "HEAP" -> size(load.path("heap_used_bytes"));
+            case "DISK FREE" -> size(load.path("disk_free_bytes"));
+            default -> text(node, column.toLowerCase(Locale.ROOT));
+        };
+    }
+
+    private static String roles(JsonNode node) {
         String roles =
                 node.path("roles")
                         .valueStream()
                         .map(JsonNode::asString)
                         .collect(Collectors.joining(","));
-        // A node that is down reports no load. Zeros would look like an idle node with a full disk.
-        boolean isDown = text(node, "state").equals("down");
-        return List.of(
-                text(node, "id"),
-                roles.isEmpty() ? MISSING : roles,
-                text(node, "state"),
-                text(node, "primaries"),
-                text(node, "replicas"),
-                isDown ? MISSING : percent(node.path("cpu_load")),
-                isDown ? MISSING : size(node.path("heap_used_bytes").asLong(-1)),
-                isDown ? MISSING : size(node.path("disk_free_bytes").asLong(-1)),
-                text(node, "zone"),
-                text(node, "address"));
+        return roles.isEmpty() ? MISSING : roles;
     }
 
     private static List<String> align(List<List<String>> rows) {
-        int[] widths = new int[HEADER.size()];
+        int[] widths = new int[rows.getFirst().size()];
         for (List<String> row : rows) {
             for (int i = 0; i < widths.length; i++) {
                 widths[i] = Math.max(widths[i], row.get(i).length());
@@ -108,7 +128,12 @@ final class NodeSummary {
                 : MISSING;
     }
 
-    private static String size(long bytes) {
+    private static String size(JsonNode bytes) {
+        return bytes.isNumber() ? size(bytes.asLong()) : MISSING;
+    }
+
+    /** Formats a number of bytes with a binary unit. A negative number means unknown. */
+    public static String size(long bytes) {
         if (bytes < 0) return MISSING;
         if (bytes < 1024) return bytes + " B";
         double value = bytes / 1024.0;
@@ -119,6 +144,6 @@ final class NodeSummary {
 
     private static String text(JsonNode object, String key) {
         String value = object.hasNonNull(key) ? object.path(key).asString("") : "";
-        return value.isEmpty() ? MISSING : value;
+        return value.isEmpty() ? MISSING : TerminalText.escape(value);
     }
 }

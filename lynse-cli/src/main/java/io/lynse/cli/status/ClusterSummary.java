@@ -1,4 +1,4 @@
-package io.lynse.cli;
+package io.lynse.cli.status;
 
 import tools.jackson.databind.JsonNode;
 

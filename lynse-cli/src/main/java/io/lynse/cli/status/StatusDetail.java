@@ -1,0 +1,43 @@
+package io.lynse.cli.status;
+
+import io.lynse.cli.client.TerminalText;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Formats a snapshot for {@code --verbose}: every group, member, collection and node. */
+final class StatusDetail {
+
+    private StatusDetail() {}
+
+    /** Returns lines that are safe to print on a terminal. */
+    static List<String> lines(StatusSnapshot snapshot) {
+        JsonNode status = snapshot.status();
+        var lines = new ArrayList<String>();
+        if (snapshot.isStandalone()) {
+            lines.add(standaloneLine(status));
+        } else {
+            lines.addAll(ClusterSummary.lines(snapshot.info()));
+        }
+        // In other layouts, the groups already list every node.
+        if (snapshot.hasEqualNodes()) addSection(lines, NodeSummary.lines(status));
+        addSection(lines, ObjectStoreSummary.lines(status));
+        return lines.stream().map(TerminalText::escape).toList();
+    }
+
+    private static String standaloneLine(JsonNode status) {
+        return "single node %s, %s, indexes: %d"
+                .formatted(
+                        status.path("nodes").path(0).path("id").asString("?"),
+                        status.path("status").asString("?"),
+                        status.path("index_count").asLong(0));
+    }
+
+    private static void addSection(List<String> lines, List<String> section) {
+        if (section.isEmpty()) return;
+        lines.add("");
+        lines.addAll(section);
+    }
+}

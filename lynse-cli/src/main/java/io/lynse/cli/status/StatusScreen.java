@@ -1,0 +1,209 @@
+package io.lynse.cli.status;
+
+import io.lynse.cli.client.TerminalText;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Formats a snapshot as one screen. If the screen is too small, the node table loses rows, starting
+ * with nodes that are up. Problems are never omitted.
+ */
+final class StatusScreen {
+
+    /** A terminal of 24 lines also needs one for the prompt. */
+    static final int LINES_MAX = 23;
+
+    static final int COLUMNS = 100;
+
+    private static final int NODE_ROWS_MIN = 3;
+    private static final int LIST_LINES_MAX = 2;
+    private static final int GROUP_NAMES_MAX = 6;
+    private static final String INDENT = "    ";
+
+    private StatusScreen() {}
+
+    /**
+     * Returns lines that are safe to print on a terminal.
+     *
+     * @param wrap whether to wrap long sentences. A script expects each problem on one line.
+     */
+    static List<String> lines(StatusSnapshot snapshot, boolean wrap) {
+        var top = new ArrayList<String>(List.of(headline(snapshot)));
+        for (JsonNode problem : snapshot.problems()) {
+            top.addAll(paragraphs(problem(problem), wrap));
+            String command = problem.path("command").asString("");
+            // A wrapped command could not be copied.
+            if (!command.isEmpty()) top.add(TerminalText.escape("  run: " + command));
+        }
+        List<String> bottom = paragraphs(totals(snapshot), wrap);
+        int tableLines = LINES_MAX - height(top) - height(bottom) - 2;
+        var lines = new ArrayList<>(top);
+        lines.add("");
+        if (!snapshot.nodes().isEmpty()) {
+            lines.addAll(nodeTable(snapshot, Math.max(NODE_ROWS_MIN, tableLines - 1)));
+            lines.add("");
+        }
+        lines.addAll(bottom);
+        return lines;
+    }
+
+    private static String headline(StatusSnapshot snapshot) {
+        String level = snapshot.level().label();
+        if (snapshot.isStandalone()) return "single node " + level;
+        List<JsonNode> nodes = snapshot.nodes();
+        String line = "cluster " + level;
+        if (nodes.isEmpty()) return line;
+        long up = nodes.stream().filter(node -> !state(node).equals("down")).count();
+        line += ", " + up + " of " + count(nodes.size(), "node") + " up";
+        if (!snapshot.hasEqualNodes()) return line;
+        return line
+                + nodes.stream()
+                        .filter(node -> node.path("leader").asBoolean(false))
+                        .map(node -> ", leader " + TerminalText.escape(text(node, "id")))
+                        .findFirst()
+                        .orElse(", no leader");
+    }
+
+    // Scripts depend on the documented form "degraded: [CODE] MESSAGE".
+    private static List<String> problem(JsonNode problem) {
+        String code = problem.path("code").asString("");
+        String cause =
+                (StatusSnapshot.isInformational(problem) ? "info: " : "degraded: ")
+                        + (code.isEmpty() ? "" : "[" + code + "] ")
+                        + text(problem, "cause");
+        String action = problem.path("action").asString("");
+        return action.isEmpty() ? List.of(cause) : List.of(cause, "  action: " + action);
+    }
+
+    private static List<String> nodeTable(StatusSnapshot snapshot, int rowsMax) {
+        List<JsonNode> nodes = snapshot.nodes();
+        boolean withLoad = snapshot.hasEqualNodes();
+        if (nodes.size() <= rowsMax) return NodeSummary.compactTable(nodes, withLoad);
+        List<JsonNode> ranked =
+                nodes.stream()
+                        .sorted(Comparator.comparing(node -> state(node).equals("up")))
+                        .toList();
+        var lines =
+                new ArrayList<>(NodeSummary.compactTable(ranked.subList(0, rowsMax - 1), withLoad));
+        List<JsonNode> omitted = ranked.subList(rowsMax - 1, ranked.size());
+        lines.add(
+                TerminalText.escape(
+                        "%d more nodes: %s; version %s"
+                                .formatted(
+                                        omitted.size(),
+                                        tally(omitted.stream().map(StatusScreen::state)),
+                                        omitted.stream()
+                                                .map(node -> text(node, "version"))
+                                                .distinct()
+                                                .collect(Collectors.joining(", ")))));
+        return lines;
+    }
+
+    private static List<String> totals(StatusSnapshot snapshot) {
+        JsonNode status = snapshot.status();
+        var lines = new ArrayList<>(groups(snapshot.groups()));
+        lines.addAll(
+                limit(status.path("moves").valueStream().map(NodeSummary::move).toList(), "moves"));
+        lines.addAll(ObjectStoreSummary.compactLines(status));
+        String data =
+                snapshot.isStandalone()
+                        ? "collections and log streams: " + status.path("index_count").asLong(0)
+                        : "collections: " + snapshot.info().path("collections").size();
+        long events = status.at("/events/total").asLong(0);
+        lines.add(events == 0 ? data : data + ", log events: " + events);
+        return lines;
+    }
+
+    private static List<String> groups(List<GroupCondition> groups) {
+        if (groups.isEmpty()) return List.of();
+        var namesByFault = new LinkedHashMap<String, List<String>>();
+        groups.stream()
+                .filter(group -> group.level() != HealthLevel.HEALTHY)
+                .sorted(Comparator.comparing(GroupCondition::level).reversed())
+                .forEach(
+                        group ->
+                                namesByFault
+                                        .computeIfAbsent(
+                                                group.description(), _ -> new ArrayList<>())
+                                        .add(group.name()));
+        var faults = new ArrayList<String>();
+        namesByFault.forEach((fault, names) -> faults.add("  " + names(names) + ": " + fault));
+        var lines = new ArrayList<String>();
+        lines.add(
+                "groups: "
+                        + tally(
+                                groups.stream()
+                                        .map(GroupCondition::level)
+                                        .sorted()
+                                        .map(HealthLevel::label)));
+        lines.addAll(limit(faults, "faults"));
+        return lines;
+    }
+
+    private static String names(List<String> names) {
+        if (names.size() <= GROUP_NAMES_MAX) return String.join(" ", names);
+        return String.join(" ", names.subList(0, GROUP_NAMES_MAX))
+                + " and "
+                + (names.size() - GROUP_NAMES_MAX)
+                + " more";
+    }
+
+    private static List<String> limit(List<String> lines, String plural) {
+        if (lines.size() <= LIST_LINES_MAX + 1) return lines;
+        var kept = new ArrayList<>(lines.subList(0, LIST_LINES_MAX));
+        kept.add("  %d more %s; see --verbose".formatted(lines.size() - kept.size(), plural));
+        return kept;
+    }
+
+    /** Counts equal words, for example as {@code 10 healthy, 2 down}. */
+    private static String tally(Stream<String> words) {
+        var counts = new LinkedHashMap<String, Integer>();
+        words.forEachOrdered(word -> counts.merge(word, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .map(entry -> entry.getValue() + " " + entry.getKey())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static List<String> paragraphs(List<String> texts, boolean wrap) {
+        var lines = new ArrayList<String>();
+        for (String text : texts) {
+            String rest = TerminalText.escape(text);
+            while (wrap && rest.length() > COLUMNS) {
+                int end = rest.lastIndexOf(' ', COLUMNS);
+                // A word that is longer than a line, such as a URL, stays in one piece.
+                if (end <= INDENT.length()) end = rest.indexOf(' ', COLUMNS);
+                if (end < 0) break;
+                lines.add(rest.substring(0, end));
+                rest = INDENT + rest.substring(end).strip();
+            }
+            lines.add(rest);
+        }
+        return lines;
+    }
+
+    /** Returns the number of terminal lines that the text occupies. */
+    static int height(List<String> lines) {
+        return lines.stream()
+                .mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), COLUMNS)))
+                .sum();
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private static String state(JsonNode node) {
+        return text(node, "state");
+    }
+
+    private static String text(JsonNode object, String key) {
+        return object.hasNonNull(key) ? object.path(key).asString("?") : "unknown";
+    }
+}

@@ -1,0 +1,139 @@
+package io.lynse.cli.status;
+
+import io.lynse.cli.CommandFailedException;
+import io.lynse.cli.client.LynseClient;
+import io.lynse.model.cluster.HostedUri;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The responses of one server to the status routes. A route that the server lacks is a missing
+ * node.
+ *
+ * @param info the {@code params} of {@code /cluster_info}, which a standalone node lacks
+ * @param status the {@code data} of {@code /api/v1/cluster/status}
+ * @param health the {@code data} of {@code /api/v1/cluster/health}, which older servers lack
+ * @param standaloneVersion the version of a standalone node, or an empty string
+ */
+record StatusSnapshot(JsonNode info, JsonNode status, JsonNode health, String standaloneVersion) {
+
+    static StatusSnapshot fetch(LynseClient client) {
+        JsonNode missing = MissingNode.getInstance();
+        JsonNode info = client.getIfPresent("/cluster_info?tables=false").path("params");
+        JsonNode status = client.clusterStatus().orElse(missing);
+        if (!info.isObject() && !status.isObject()) {
+            throw new CommandFailedException(
+                    client.base()
+                            + " has neither /cluster_info nor /api/v1/cluster/status. Set --url to"
+                            + " a coordinator, an equal node or a standalone node.");
+        }
+        JsonNode health = client.getIfPresent("/api/v1/cluster/health").path("data");
+        JsonNode self = info.isObject() ? missing : client.getIfPresent("/health");
+        return new StatusSnapshot(info, status, health, self.at("/data/version").asString(""));
+    }
+
+    boolean isStandalone() {
+        return !info.isObject();
+    }
+
+    /** Returns whether the cluster consists of equal nodes. No other layout reports moves. */
+    boolean hasEqualNodes() {
+        return status.has("moves");
+    }
+
+    HealthLevel level() {
+        if (health.has("status")) return HealthLevel.of(health.path("status").asString(""));
+        HealthLevel reported = HealthLevel.of(status.path("status").asString("healthy"));
+        if (groups().stream().anyMatch(group -> group.level() == HealthLevel.DOWN)) {
+            return HealthLevel.DOWN;
+        }
+        boolean hasProblem = problems().stream().anyMatch(problem -> !isInformational(problem));
+        return reported == HealthLevel.HEALTHY && hasProblem ? HealthLevel.DEGRADED : reported;
+    }
+
+    /** Returns the problems in the format of the health route, also if the server lacks it. */
+    List<JsonNode> problems() {
+        if (health.has("status")) return health.path("problems").valueStream().toList();
+        var problems = new ArrayList<JsonNode>();
+        JsonNode reasons = info.path("degraded_reasons");
+        for (int i = 0; i < reasons.size(); i++) {
+            String code = info.path("degraded_codes").path(i).asString("");
+            problems.add(
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("code", code)
+                            .put(
+                                    "severity",
+                                    code.equals("metadata_not_replicated") ? "info" : "warning")
+                            .put("cause", reasons.path(i).asString("")));
+        }
+        return problems;
+    }
+
+    static boolean isInformational(JsonNode problem) {
+        return problem.path("severity").asString("").equals("info");
+    }
+
+    /** Returns the nodes of the status route, each with a {@code version}, which may be null. */
+    List<JsonNode> nodes() {
+        var versions = new HashMap<String, String>();
+        for (JsonNode group : info.path("shard_groups")) {
+            for (JsonNode member : group.path("nodes")) {
+                String release = member.path("release").asString("");
+                if (!release.isEmpty()) {
+                    versions.put(nodeName(member.path("uri").asString("")), release);
+                }
+            }
+        }
+        var nodes = new ArrayList<JsonNode>();
+        for (JsonNode node : status.path("nodes")) {
+            String version = versions.getOrDefault(node.path("id").asString(""), standaloneVersion);
+            ObjectNode copy = JsonNodeFactory.instance.objectNode();
+            node.forEachEntry(copy::set);
+            nodes.add(copy.put("version", version.isEmpty() ? null : version));
+        }
+        return nodes;
+    }
+
+    List<GroupCondition> groups() {
+        return info.path("shard_groups")
+                .valueStream()
+                .map(group -> GroupCondition.of(group, this::nodeName))
+                .toList();
+    }
+
+    /** Returns the document that {@code --output json} prints. */
+    ObjectNode toJson() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("status", level().label());
+        json.putArray("problems").addAll(problems());
+        json.putArray("nodes").addAll(nodes());
+        json.putArray("groups").addAll(groups().stream().map(GroupCondition::toJson).toList());
+        json.putArray("moves").addAll(status.path("moves").valueStream().toList());
+        json.put("collection_count", isStandalone() ? null : info.path("collections").size());
+        for (String key :
+                List.of("index_count", "events", "pending_uploads", "object_store", "restore")) {
+            json.set(key, status.get(key));
+        }
+        return json;
+    }
+
+    /** Returns the name of the equal node that hosts a member, or else the member's URI. */
+    private String nodeName(String memberUri) {
+        Optional<String> address = HostedUri.parse(memberUri).map(HostedUri::address);
+        if (address.isEmpty()) return memberUri;
+        return status.path("nodes")
+                .valueStream()
+                .filter(node -> node.path("address").asString("").equals(address.get()))
+                .map(node -> node.path("id").asString(memberUri))
+                .findFirst()
+                .orElse(memberUri);
+    }
+}
