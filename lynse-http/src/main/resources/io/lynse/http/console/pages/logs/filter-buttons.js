@@ -14,6 +14,6 @@ export function filterButtons(field, value, onFilter) {
     <button class="quiet small value" title="Filter by ${label}" aria-label="Filter by ${label}"
       @click=${() => onFilter({ field, value, exclude: false })}>${value || html`<i>empty</i>`}</button>
     <button class="quiet small exclude" title="Exclude ${label}" aria-label="Exclude ${label}"
-      @click=${() => onFilter({ field, value, exclude: true })}>−</button>
+      @click=${() => onFilter({ field, value, exclude: true })}>≠</button>
   `;
 }

@@ -9,6 +9,9 @@ import { EventTable } from './event-table.js';
 const ROWS_MAX = 300;
 const STORED_EVENTS = 50;
 
+/** A new row moves every visible row. Repainting them in every frame would leave little time for input. */
+const BATCH_MILLIS = 100;
+
 /** @type {Record<string, string>} */
 const CLOSE_REASONS = {
   max_session_duration: 'The live tail reached its maximum duration.',
@@ -17,7 +20,7 @@ const CLOSE_REASONS = {
 
 /**
  * One live tail session. It always reads the stream, so that it does not fall behind, and keeps only the newest events.
- * It parses and renders them once per frame. While the tail is paused or the tab is hidden, it does neither.
+ * It parses and renders each batch in one frame. While the tail is paused or the tab is hidden, it does neither.
  */
 export class LiveTail {
   element = document.createElement('div');
@@ -88,10 +91,11 @@ export class LiveTail {
   #requestFrame() {
     if (this.#frameRequested) return;
     this.#frameRequested = true;
-    requestAnimationFrame(() => {
+    const frame = () => {
       this.#frameRequested = false;
       this.#render();
-    });
+    };
+    setTimeout(() => requestAnimationFrame(frame), BATCH_MILLIS);
   }
 
   #render() {

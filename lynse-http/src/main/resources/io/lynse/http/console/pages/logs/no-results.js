@@ -33,7 +33,7 @@ export function noResults({ query, range }, streams) {
   }
   const streamLink = (/** @type {string} */ name) => html` <a href=${link('logs', { q: `from "${name}"`, from: 'all' })}>${name}</a>`;
   return emptyState(
-    'No events match.',
+    'The query has no results.',
     html`
       <div class="stack">
         ${range.from || range.to ? html`<a href=${link('logs', { q: query, from: 'all' })}>Search all time</a>` : nothing}

@@ -1,0 +1,233 @@
+package io.lynse.tests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lynse.testkit.http.Api;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.interactions.Actions;
+
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Tests the Logs page of the console in a browser. */
+class LogsPageIT {
+
+    /** The stream {@code page-web} has one event every 10 seconds for an hour from this time. */
+    private static final Instant START =
+            Instant.now().truncatedTo(ChronoUnit.HOURS).minusSeconds(7200);
+
+    private static final String HOUR = "&from=" + START + "&to=" + START.plusSeconds(3600);
+    private static final String QUERY_SYNTAX = "a\" OR \"b\\ | head 1";
+    private static final List<String> PATHS = List.of("/a*", "/about", QUERY_SYNTAX);
+    private static final String FIRST_EVENT = ".events tbody:first-of-type";
+
+    @RegisterExtension final Browser browser = new Browser();
+
+    @BeforeAll
+    static void storeEvents() throws IOException {
+        ingest(IntStream.range(0, 360).mapToObj(LogsPageIT::request).toList());
+    }
+
+    @Test
+    void theUrlHoldsTheQueryTheRangeAndTheView() {
+        open("from page-web", HOUR).waitForText("#event-count", "360 events");
+        browser.waitForText(FIRST_EVENT, "request 359").waitForText("#row-count", "100 rows");
+        browser.click("#more-rows").waitForText("#row-count", "200 rows");
+
+        String query = "from page-web status=500 | stats count by status";
+        browser.type("#log-query", query, Keys.ENTER).waitForText(".plain", "90");
+        browser.click("#time-range option[value='-7d']").click(".output button", "Chart");
+        assertThat(List.of(parameter("q"), parameter("from"), parameter("view")))
+                .containsExactly(query, "-7d", "chart");
+        browser.reload().waitForText(".bars", "90");
+        assertThat(queryText()).isEqualTo(query);
+
+        browser.script("history.go(-3)");
+        browser.waitForText(FIRST_EVENT, "request 359").waitForCount(".custom-range", 1);
+        assertThat(queryText()).isEqualTo("from page-web");
+    }
+
+    @Test
+    void aSyntaxErrorIsMarkedAndItsSuggestionCanBeApplied() {
+        // The server counts code points, and the emoji is two UTF-16 units.
+        open("from page-web NOT \uD83D\uDE00 | stast count", HOUR).waitForCount("#query-error", 1);
+        assertThat(browser.texts("#query-error mark")).containsExactly("stast");
+
+        browser.click("#query-error button", "Use stats").waitForText(".plain", "360");
+        browser.waitForCount("#query-error", 0);
+    }
+
+    @Test
+    void theHistogramZoomsByKeyboardAndByDragging() {
+        open("from page-web", HOUR).waitForText("#event-count", "360 events");
+        browser.script("document.querySelector('#histogram button').focus()");
+        browser.press(Keys.TAB, Keys.ENTER).waitForText("#event-count", "180 events");
+        assertThat(Instant.parse(parameter("from"))).isEqualTo(START.plusSeconds(900));
+
+        WebElement plot = browser.driver().findElement(By.cssSelector("#histogram .u-over"));
+        new Actions(browser.driver())
+                .moveToElement(plot)
+                .clickAndHold()
+                .moveByOffset(plot.getSize().getWidth() / 4, 0)
+                .release()
+                .perform();
+        var tolerance = within(10, ChronoUnit.SECONDS);
+        browser.waitUntil(
+                () ->
+                        assertThat(Instant.parse(parameter("from")))
+                                .isCloseTo(START.plusSeconds(1800), tolerance));
+        assertThat(Instant.parse(parameter("to"))).isCloseTo(START.plusSeconds(2250), tolerance);
+    }
+
+    @Test
+    void aFieldFilterMatchesItsValueLiterally() {
+        open("from page-web | stats count", HOUR).click("#fields .disclosure", "user's path");
+        browser.click(".top-values .value", QUERY_SYNTAX).waitForText(".plain", "120");
+        browser.waitForCount(".top-values li", 1).script("history.back()");
+
+        // As a wildcard, the asterisk would also exclude /about.
+        browser.waitForCount(".top-values li", 3).click(".top-values .exclude[title$='/a*']");
+        browser.waitForText(".plain", "240");
+        assertThat(queryText()).endsWith("| stats count");
+    }
+
+    @Test
+    void aTimechartHasALinePerGroupAndStatsHasABarPerGroup() {
+        open("from page-web | timechart span=5m count by status", HOUR);
+        browser.waitForCount("#results canvas", 1);
+        assertThat(browser.texts("#results .u-label")).containsExactly("Time", "200", "500");
+
+        open("from page-web | stats count by status", HOUR + "&view=chart");
+        browser.waitForCount(".bars progress", 2);
+        assertThat(browser.texts(".bars tbody :is(th, .number)"))
+                .containsExactly("200", "270", "500", "90");
+    }
+
+    @Test
+    void aNewerQueryAbortsTheOlderOneAndAnIncompleteResultIsLabelled() {
+        open("from page-none", HOUR).waitForText("The query has no results");
+        // The first query never completes, and the second gets the metadata of a degraded cluster.
+        browser.script(
+                """
+                const original = fetch;
+                window.fetch = async (url, request) => {
+                  if (request.body?.includes('slow')) {
+                    window.slow = request.signal;
+                    await new Promise((resolve) => request.signal.addEventListener('abort', resolve));
+                  }
+                  const body = await (await original(url, request)).json();
+                  const meta = { partial: true, shards_failed: 1, shards_total: 3, approximate: true };
+                  return Response.json({ ...body, meta });
+                };
+                """);
+        browser.type("#log-query", "slow", Keys.ENTER);
+        browser.waitUntil(
+                () -> assertThat(browser.script("return window.slow?.aborted")).isEqualTo(false));
+        browser.type("#log-query", "from page-web", Keys.ENTER);
+
+        browser.waitForText("#results", "1 of 3 shard groups").waitForText("#histogram", "Partial");
+        browser.waitForText("#results", "Approximate result");
+        assertThat(browser.script("return slow.aborted")).isEqualTo(true);
+    }
+
+    @Test
+    void theLiveTailPausesAndKeepsOnlyTheNewestEvents() throws IOException {
+        ingestLive(0, 1);
+        open("from page-live", "&view=tail").waitForText(FIRST_EVENT, "live 0");
+        ingestLive(1, 2);
+        browser.waitForText(FIRST_EVENT, "live 1").click("#pause");
+
+        ingestLive(2, 502);
+        browser.waitForText("#tail-count", "500 since the pause").waitForCount(".events tbody", 2);
+
+        browser.click("#pause", "Resume").waitForText(FIRST_EVENT, "live 501");
+        browser.waitForCount(".events tbody", 300);
+    }
+
+    @Test
+    void htmlInAnEventIsShownAsText() throws IOException {
+        String message = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+        String name = "<b>name</b>";
+        String value = "\"><u>value</u>";
+        ingest(
+                List.of(
+                        Map.of(
+                                "index",
+                                "page-html",
+                                "event",
+                                message,
+                                "fields",
+                                Map.of(name, value, "id", Long.MAX_VALUE))));
+        String markup = "main :is(img, script, b, u)";
+        String countMarkup = "return document.querySelectorAll(arguments[0]).length";
+
+        open("from page-html", "")
+                .waitForText(".events .line", message)
+                .click(".events .disclosure");
+        browser.waitForText(".events dt", name).waitForText(".events dd", value);
+        browser.waitForText(".events dd", String.valueOf(Long.MAX_VALUE));
+        browser.click("#fields .disclosure", name).waitForText(".top-values", value);
+        assertThat(browser.script(countMarkup, markup)).isEqualTo(0L);
+
+        browser.click(".top-values .value").click(".output button", "Live tail");
+        browser.waitForText("#tail .line", message);
+        assertThat(browser.script(countMarkup, markup)).isEqualTo(0L);
+
+        open("from page-html | timechart span=1m count by '" + name + "'", "");
+        browser.waitForText("#results .u-legend", value);
+        assertThat(browser.script(countMarkup, markup)).isEqualTo(0L);
+    }
+
+    private Browser open(String query, String otherParameters) {
+        return browser.open("#/logs?q=" + URLEncoder.encode(query, UTF_8) + otherParameters);
+    }
+
+    private String parameter(String name) {
+        return URLDecoder.decode(
+                browser.url().replaceFirst(".*[?&]" + name + "=([^&]*).*", "$1"), UTF_8);
+    }
+
+    private String queryText() {
+        return String.valueOf(browser.script("return document.getElementById('log-query').value"));
+    }
+
+    private static Map<String, ?> request(int n) {
+        return Map.of(
+                "index",
+                "page-web",
+                "time",
+                START.getEpochSecond() + n * 10L,
+                "event",
+                "request " + n,
+                "fields",
+                Map.of("status", n % 4 == 0 ? 500 : 200, "user's path", PATHS.get(n % 3)));
+    }
+
+    private static void ingestLive(int from, int to) throws IOException {
+        ingest(
+                IntStream.range(from, to)
+                        .mapToObj(n -> Map.of("index", "page-live", "event", "live " + n))
+                        .toList());
+    }
+
+    private static void ingest(List<?> events) throws IOException {
+        ConsoleServer.api()
+                .postJson("/api/v1/ingest", Api.JSON.writeValueAsString(events))
+                .orFail("ingest");
+    }
+}
