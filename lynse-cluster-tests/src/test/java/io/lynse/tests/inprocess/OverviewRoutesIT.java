@@ -1,8 +1,10 @@
 package io.lynse.tests.inprocess;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,17 @@ class OverviewRoutesIT {
             Api api = node.api();
             assertThat(data(api, "/api/v1/collections").required("collections")).isEmpty();
             assertDescribesCollection(api, 1);
+            assertThat(events(api, "")).singleElement().asString().startsWith("started ");
+            assertThat(events(api, "?after=1")).isEmpty();
+            assertThat(data(api, "/api/v1/cluster/activity?since=99999999999").required("samples"))
+                    .isEmpty();
+            for (String invalid :
+                    List.of("events?limit=0", "events?after=-1", "activity?since=now")) {
+                ApiResponse response = api.get("/api/v1/cluster/" + invalid);
+                assertThat(response.status()).isEqualTo(400);
+                assertThat(response.json().at("/error/code").asString())
+                        .isEqualTo("VALIDATION_ERROR");
+            }
         }
     }
 
@@ -39,6 +52,10 @@ class OverviewRoutesIT {
             Api api = coordinator.api();
             assertDescribesCollection(api, 2);
 
+            api.call("/search", body(Map.of("vector", List.of(1, 1), "k", 1)));
+            api.postJson("/api/v1/ingest", "[{\"event\": \"one\"}]").orFail("ingest");
+            api.get("/api/v1/query?q=one").orFail("query");
+
             nodes.stop(1);
 
             JsonNode collection = collection(api);
@@ -47,6 +64,11 @@ class OverviewRoutesIT {
             assertThat(collection.required("index_state").isNull()).isTrue();
             assertThat(collection.at("/groups/0/rows").asLong()).isPositive();
             assertThat(collection.at("/groups/1/rows").isNull()).isTrue();
+
+            String down = "node_down " + nodes.addresses().get(1).uri();
+            await().atMost(Server.TIMEOUT)
+                    .untilAsserted(() -> assertThat(events(api, "")).contains(down));
+            await().atMost(Server.TIMEOUT).untilAsserted(() -> assertHasActivity(api));
         }
     }
 
@@ -87,6 +109,35 @@ class OverviewRoutesIT {
         api.call("/build_index", body(Map.of("index_mode", "HNSW-L2")));
         assertThat(collection(api).required("index_mode").asString()).isEqualTo("HNSW-L2");
         assertThat(collection(api).required("index_state").asString()).isEqualTo("ready");
+    }
+
+    private static void assertHasActivity(Api api) throws IOException {
+        JsonNode samples = data(api, "/api/v1/cluster/activity").required("samples");
+        for (String key :
+                List.of(
+                        "rows_per_second",
+                        "events_per_second",
+                        "searches_per_second",
+                        "log_queries_per_second",
+                        "write_p99_ms",
+                        "query_p50_ms")) {
+            assertThat(samples.findValues(key))
+                    .as(key)
+                    .anyMatch(value -> value.isNumber() && value.asDouble() > 0);
+        }
+    }
+
+    /** Returns the type and the node of each event. */
+    private static List<String> events(Api api, String query) throws IOException {
+        return data(api, "/api/v1/cluster/events" + query)
+                .required("events")
+                .valueStream()
+                .map(
+                        event ->
+                                event.required("type").asString()
+                                        + " "
+                                        + event.required("node").asString(""))
+                .toList();
     }
 
     private static Map<String, Object> body(Map<String, ?> members) {

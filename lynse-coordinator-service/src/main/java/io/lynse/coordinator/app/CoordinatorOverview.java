@@ -1,12 +1,22 @@
 package io.lynse.coordinator.app;
 
+import io.lynse.coordinator.config.CoordinatorSettings;
 import io.lynse.coordinator.database.ClusterInventory;
+import io.lynse.coordinator.events.EventRecorder;
+import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.placement.HostMonitor;
 import io.lynse.coordinator.routing.GroupCalls;
+import io.lynse.http.history.ActivityHistory;
+import io.lynse.http.history.EventHistory;
+import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.InventoryController;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.time.InstantSource;
 
 /** Adds the routes that describe the cluster to operators to a {@link CoordinatorNode}. */
 @Configuration(proxyBeanMethods = false)
@@ -14,5 +24,24 @@ class CoordinatorOverview {
     @Bean
     InventoryController inventoryController(MetadataAuthority authority, GroupCalls groups) {
         return new InventoryController(new ClusterInventory(authority, groups));
+    }
+
+    @Bean
+    EventHistory eventHistory(CoordinatorSettings settings) {
+        return new EventHistory(settings.coordinatorId(), InstantSource.system());
+    }
+
+    @Bean(initMethod = "start")
+    EventRecorder eventRecorder(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            ObjectProvider<HostMonitor> hosts,
+            EventHistory history) {
+        return new EventRecorder(authority, health, hosts.getIfAvailable(), history);
+    }
+
+    @Bean
+    HistoryController historyController(EventHistory events, ActivityHistory activity) {
+        return new HistoryController(events, activity);
     }
 }

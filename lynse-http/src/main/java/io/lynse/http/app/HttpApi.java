@@ -4,12 +4,14 @@ import io.lynse.http.auth.ApiKeyFilter;
 import io.lynse.http.backend.Backend;
 import io.lynse.http.blob.BlobRoutes;
 import io.lynse.http.console.ConsoleFilter;
+import io.lynse.http.history.ActivityHistory;
 import io.lynse.http.ingest.IngestRoutes;
 import io.lynse.http.limit.BodyFilter;
 import io.lynse.http.limit.Limits;
 import io.lynse.http.logs.LogApiSettings;
 import io.lynse.http.logs.LogRoutes;
 import io.lynse.http.meter.HttpMeters;
+import io.lynse.http.meter.RequestActivity;
 import io.lynse.http.meter.RequestFilter;
 import io.lynse.http.openapi.OpenApiController;
 import io.lynse.http.route.RouteContext;
@@ -223,8 +225,20 @@ public class HttpApi {
     }
 
     @Bean
-    FilterRegistrationBean<RequestFilter> requestFilter(MeterRegistry registry) {
-        return registered(new RequestFilter(new HttpMeters(registry, Routes.FAST_PATHS)), 0);
+    RequestActivity requestActivity(MeterRegistry registry) {
+        return new RequestActivity(registry);
+    }
+
+    @Bean(initMethod = "start")
+    ActivityHistory activityHistory(RequestActivity activity) {
+        return new ActivityHistory(activity);
+    }
+
+    @Bean
+    FilterRegistrationBean<RequestFilter> requestFilter(
+            MeterRegistry registry, RequestActivity activity) {
+        return registered(
+                new RequestFilter(new HttpMeters(registry, Routes.FAST_PATHS), activity), 0);
     }
 
     @Bean

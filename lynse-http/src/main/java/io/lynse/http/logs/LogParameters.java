@@ -19,7 +19,7 @@ import java.util.function.Function;
  * The parameters of one request: the members of a POST body, or else the query string. Null and an
  * empty string count as absent. The getters reject an invalid value with VALIDATION_ERROR.
  */
-final class LogParameters {
+public final class LogParameters {
 
     private static final int QUOTED_CODE_POINTS_MAX = 100;
 
@@ -38,16 +38,19 @@ final class LogParameters {
 
     /** Reads the parameters. A body is parsed as JSON regardless of its content type. */
     static LogParameters of(HttpServletRequest request) throws IOException {
-        if (!request.getMethod().equals("POST")) {
-            return new LogParameters(
-                    new QueryParameters(request.getQueryString())::textOrNull, Instant.now());
-        }
+        if (!request.getMethod().equals("POST")) return ofQueryString(request);
         JsonObject body =
                 JsonObject.read(
                         request.getInputStream(),
                         request.getContentLengthLong(),
                         BodyFilter.memory(request));
         return new LogParameters(body::raw, Instant.now());
+    }
+
+    /** Reads the parameters from the query string. */
+    public static LogParameters ofQueryString(HttpServletRequest request) {
+        return new LogParameters(
+                new QueryParameters(request.getQueryString())::textOrNull, Instant.now());
     }
 
     /** Returns the query with its time range. */
@@ -92,7 +95,7 @@ final class LogParameters {
     }
 
     /** Returns an integer of at least {@code min}. A value above {@code cap} becomes the cap. */
-    long integer(String name, long defaultValue, long min, long cap) {
+    public long integer(String name, long defaultValue, long min, long cap) {
         Object value = value(name);
         if (value == null) return defaultValue;
         String text = value.toString();

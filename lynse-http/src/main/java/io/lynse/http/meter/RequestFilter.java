@@ -26,9 +26,11 @@ public final class RequestFilter implements Filter {
 
     private final AtomicLong requests = new AtomicLong();
     private final HttpMeters meters;
+    private final RequestActivity activity;
 
-    public RequestFilter(HttpMeters meters) {
+    public RequestFilter(HttpMeters meters, RequestActivity activity) {
         this.meters = meters;
+        this.activity = activity;
     }
 
     @Override
@@ -45,13 +47,15 @@ public final class RequestFilter implements Filter {
             failed = false;
         } finally {
             long nanos = System.nanoTime() - start;
-            meters.record(
-                    http.getRequestURI(), failed ? 500 : httpResponse.getStatus(), failed, nanos);
+            String path = http.getRequestURI();
+            int status = failed ? 500 : httpResponse.getStatus();
+            meters.record(path, status, failed, nanos);
+            activity.record(path, status, nanos);
             if (log.isDebugEnabled()) {
                 log.atDebug()
                         .addKeyValue("request", id)
                         .addKeyValue("method", http.getMethod())
-                        .addKeyValue("path", http.getRequestURI())
+                        .addKeyValue("path", path)
                         .addKeyValue("status", httpResponse.getStatus())
                         .addKeyValue("micros", nanos / 1000)
                         .log("http_request");

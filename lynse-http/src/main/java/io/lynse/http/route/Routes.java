@@ -1,6 +1,7 @@
 package io.lynse.http.route;
 
 import io.lynse.http.backend.Backend;
+import io.lynse.http.meter.RequestActivity;
 
 import jakarta.servlet.http.HttpServlet;
 
@@ -62,10 +63,12 @@ public class Routes {
     }
 
     @Bean
-    ServletContextInitializer fastPathServlets(RouteContext routeContext, Backend backend) {
+    ServletContextInitializer fastPathServlets(
+            RouteContext routeContext, Backend backend, RequestActivity activity) {
         Map<String, HttpServlet> servlets =
                 new LinkedHashMap<>(new SearchServlets(backend).all(routeContext));
-        servlets.putAll(new WriteServlets(backend.catalog(), backend.writes()).all(routeContext));
+        servlets.putAll(
+                new WriteServlets(backend.catalog(), backend.writes(), activity).all(routeContext));
         if (!servlets.keySet().equals(java.util.Set.copyOf(FAST_PATHS))) {
             throw new IllegalStateException("FAST_PATHS does not match the registered servlets");
         }

@@ -6,6 +6,7 @@ import io.lynse.http.codec.BinaryRequest;
 import io.lynse.http.codec.JsonReader;
 import io.lynse.http.codec.QueryParameters;
 import io.lynse.http.limit.BodyFilter;
+import io.lynse.http.meter.RequestActivity;
 import io.lynse.model.CollectionName;
 import io.lynse.model.Deadline;
 import io.lynse.model.ElementType;
@@ -27,10 +28,12 @@ final class WriteServlets {
 
     private final CatalogOperations catalog;
     private final WriteOperations writes;
+    private final RequestActivity activity;
 
-    WriteServlets(CatalogOperations catalog, WriteOperations writes) {
+    WriteServlets(CatalogOperations catalog, WriteOperations writes, RequestActivity activity) {
         this.catalog = catalog;
         this.writes = writes;
+        this.activity = activity;
     }
 
     Map<String, FastPathServlet> all(RouteContext routeContext) {
@@ -184,11 +187,10 @@ final class WriteServlets {
             } else {
                 requireComponents(vectors);
                 written =
-                        writes.write(
+                        writeBatch(
                                 name,
                                 new RowBatch(WriteKind.ADD, vectors, null, FieldBlock.NONE),
-                                IdempotencyHeader.key(request),
-                                BodyFilter.memory(request),
+                                request,
                                 deadline);
             }
             // A LynseDB node always sends the count, and a LynseDB coordinator can send the ids.
@@ -214,12 +216,20 @@ final class WriteServlets {
                     "ids",
                     "Invalid argument: " + prefix + duplicate + " within the same insert batch");
         }
-        return writes.write(
-                name,
-                new RowBatch(kind, vectors, ids, fields),
-                IdempotencyHeader.key(request),
-                BodyFilter.memory(request),
-                deadline);
+        return writeBatch(name, new RowBatch(kind, vectors, ids, fields), request, deadline);
+    }
+
+    private Ids writeBatch(
+            CollectionName name, RowBatch batch, HttpServletRequest request, Deadline deadline) {
+        Ids written =
+                writes.write(
+                        name,
+                        batch,
+                        IdempotencyHeader.key(request),
+                        BodyFilter.memory(request),
+                        deadline);
+        activity.recordRows(written.size());
+        return written;
     }
 
     private static void requireComponents(Vectors vectors) {

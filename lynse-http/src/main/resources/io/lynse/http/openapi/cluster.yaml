@@ -28,6 +28,29 @@ Status:
           events: {total: integer, groups: [{group: string, events: integer, current: boolean}], skewed~: boolean, advice~: string|null}
           nodes: [{id: string, roles: [string], state: string, leader~: boolean, primaries~: integer, replicas~: integer, address~: string, zone~: string|null}]
           moves~: [{group: string, to: string, bytes_done: integer, bytes_total: integer}]
+    GET /api/v1/cluster/events:
+      summary: List the cluster events that this process observed
+      query:
+        after~: {type: integer, minimum: 0, description: "Returns the events after this seq. Without it, the newest events are returned."}
+        limit: {type: integer, minimum: 1, default: 100, description: "A value above 1,000 is treated as 1,000."}
+      json:
+        data:
+          events:
+            - type: object
+              properties: {seq: integer, time: string, type: string, severity: {type: string, enum: [info, warning, critical]}, group: string|null, node: string|null, message: string}
+          last_seq: integer
+          since: string
+          observer: string
+    GET /api/v1/cluster/activity:
+      summary: Read the last hour of the request load of this process
+      query: {since: {type: integer, minimum: 0, default: 0, description: Returns the samples after this Unix time in seconds.}}
+      json:
+        data:
+          observer: string
+          interval_seconds: integer
+          samples:
+            - {time: integer, rows_per_second: number, events_per_second: number, searches_per_second: number, log_queries_per_second: number, errors_per_second: number,
+               write_p50_ms: number|null, write_p99_ms: number|null, query_p50_ms: number|null, query_p99_ms: number|null}
     GET /api/v1/collections:
       summary: List all collections with their sizes and index states
       json:

@@ -1,11 +1,16 @@
 package io.lynse.shard.app;
 
 import io.lynse.engine.Engine;
+import io.lynse.http.history.ActivityHistory;
+import io.lynse.http.history.EventHistory;
+import io.lynse.http.history.HistoryController;
 import io.lynse.http.inventory.InventoryController;
 import io.lynse.shard.database.EngineInventory;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+
+import java.time.InstantSource;
 
 /** Adds the routes that describe a {@link ShardNode} to operators. */
 @Configuration(proxyBeanMethods = false)
@@ -13,5 +18,11 @@ class StandaloneOverview {
     @Bean
     InventoryController inventoryController(Engine engine) {
         return new InventoryController(new EngineInventory(engine));
+    }
+
+    @Bean
+    HistoryController historyController(Engine engine, ActivityHistory activity) {
+        return new HistoryController(
+                new EventHistory(engine.nodeId().value(), InstantSource.system()), activity);
     }
 }

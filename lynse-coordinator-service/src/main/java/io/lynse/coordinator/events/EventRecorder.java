@@ -1,0 +1,86 @@
+package io.lynse.coordinator.events;
+
+import io.lynse.coordinator.health.ClusterHealth;
+import io.lynse.coordinator.metadata.MetadataAuthority;
+import io.lynse.coordinator.placement.HostMonitor;
+import io.lynse.http.history.EventHistory;
+import io.lynse.metadata.ClusterImage;
+import io.lynse.model.Deadline;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+
+/**
+ * Follows the metadata and the probe results, and adds the resulting events to a history. Every
+ * coordinator runs a recorder, whether or not it is the leader.
+ */
+public final class EventRecorder implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
+    private static final Duration HEALTH_INTERVAL = Duration.ofMillis(500);
+
+    private final MetadataAuthority authority;
+    private final ClusterHealth health;
+    private final @Nullable HostMonitor hosts;
+    private final EventHistory history;
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("lynse-events").unstarted(this::run);
+    private volatile boolean closed;
+
+    // After the start, only the recorder's thread uses these fields.
+    private ClusterImage image;
+    private HealthEvents healthEvents = HealthEvents.INITIAL;
+
+    /**
+     * Creates a recorder whose history begins at the current image.
+     *
+     * @param hosts null unless the cluster consists of equal nodes
+     */
+    public EventRecorder(
+            MetadataAuthority authority,
+            ClusterHealth health,
+            @Nullable HostMonitor hosts,
+            EventHistory history) {
+        this.authority = authority;
+        this.health = health;
+        this.hosts = hosts;
+        this.history = history;
+        image = authority.image();
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    private void run() {
+        while (!closed) {
+            ClusterImage previous = image;
+            image = authority.awaitChange(previous, Deadline.after(HEALTH_INTERVAL));
+            try {
+                recordChangesSince(previous);
+            } catch (RuntimeException unexpected) {
+                log.atError().setCause(unexpected).log("unexpected error in the event recorder");
+            }
+        }
+    }
+
+    private void recordChangesSince(ClusterImage previous) {
+        var snapshot =
+                HealthSnapshot.of(
+                        image,
+                        health,
+                        hosts == null ? null : hosts.view(),
+                        authority.quorumHealth().hasQuorum());
+        healthEvents = healthEvents.next(snapshot, System.nanoTime());
+        healthEvents.events().forEach(history::add);
+        ImageEvents.between(previous, image).forEach(history::add);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,53 @@
+package io.lynse.http.history;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change in the cluster that matters to an operator.
+ *
+ * @param group the name of the affected shard group, if any
+ * @param node the name or URI of the affected node, if any
+ */
+public record ClusterEvent(
+        Type type, @Nullable String group, @Nullable String node, String message) {
+    /** How urgently an operator should look at an event. */
+    public enum Severity {
+        INFO,
+        WARNING,
+        CRITICAL
+    }
+
+    /** The kinds of events. Their lower-case names are part of the public API. */
+    public enum Type {
+        STARTED(Severity.INFO),
+        FAILOVER(Severity.WARNING),
+        SWITCHOVER(Severity.INFO),
+        PRIMARY_CHANGED(Severity.WARNING),
+        GROUP_ADDED(Severity.INFO),
+        GROUP_UNAVAILABLE(Severity.CRITICAL),
+        GROUP_AVAILABLE(Severity.INFO),
+        NODE_JOINED(Severity.INFO),
+        NODE_DOWN(Severity.WARNING),
+        NODE_UP(Severity.INFO),
+        NODE_DRAINING(Severity.INFO),
+        NODE_DRAIN_CANCELLED(Severity.INFO),
+        NODE_REMOVED(Severity.INFO),
+        REPLICA_ADDED(Severity.INFO),
+        REPLICA_STALE(Severity.WARNING),
+        REPLICA_IN_SYNC(Severity.INFO),
+        REPLICA_REMOVED(Severity.INFO),
+        LEADER_CHANGED(Severity.INFO),
+        QUORUM_LOST(Severity.CRITICAL),
+        QUORUM_RESTORED(Severity.INFO);
+
+        private final Severity severity;
+
+        Type(Severity severity) {
+            this.severity = severity;
+        }
+
+        public Severity severity() {
+            return severity;
+        }
+    }
+}

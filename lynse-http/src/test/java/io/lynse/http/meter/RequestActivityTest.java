@@ -1,0 +1,61 @@
+package io.lynse.http.meter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import io.lynse.http.route.Routes;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Objects;
+
+class RequestActivityTest {
+    private static final RequestActivity.Counts IDLE =
+            new RequestActivity.Counts(0, 0, 0, 0, 0, null, null);
+
+    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    private final RequestActivity activity = new RequestActivity(registry);
+
+    @Test
+    void statusRequestsDoNotCount() {
+        activity.record("/api/v1/cluster/status", 200, 1);
+        activity.record("/api/v1/cluster/health", 503, 1);
+        activity.record("/api/v1/collections", 200, 1);
+        assertThat(activity.drain()).isEqualTo(IDLE);
+    }
+
+    @Test
+    void eachRequestCountsInOneInterval() {
+        activity.record("/search", 200, 1);
+        activity.record("/search", 400, 1);
+        activity.record("/api/v1/query", 200, Long.MAX_VALUE);
+        activity.record("/logs/_bulk", 503, 1);
+        activity.recordRows(7);
+        registry.counter("lynse.logs.ingest.events", "protocol", "a").increment(2);
+        registry.counter("lynse.logs.ingest.events", "protocol", "b").increment(3);
+
+        RequestActivity.Counts counts = activity.drain();
+        assertThat(counts.queryLatency()).isNotNull();
+        assertThat(counts)
+                .isEqualTo(new RequestActivity.Counts(7, 5, 1, 1, 2, null, counts.queryLatency()));
+        assertThat(activity.drain()).isEqualTo(IDLE);
+    }
+
+    @Test
+    void everyFastPathCounts() {
+        Routes.FAST_PATHS.forEach(path -> activity.record(path, 500, 1));
+        assertThat(activity.drain().errors()).isEqualTo(Routes.FAST_PATHS.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000, 16_384, 777_777, 1_000_000_000})
+    void percentilesAreWithinTheDocumentedError(long stepNanos) {
+        for (int i = 1; i <= 100; i++) activity.record("/upsert", 200, i * stepNanos);
+        RequestActivity.Latency latency = Objects.requireNonNull(activity.drain().writeLatency());
+        assertThat(latency.p50Millis()).isCloseTo(50 * stepNanos / 1e6, withinPercentage(6.25));
+        assertThat(latency.p99Millis()).isCloseTo(99 * stepNanos / 1e6, withinPercentage(6.25));
+    }
+}
