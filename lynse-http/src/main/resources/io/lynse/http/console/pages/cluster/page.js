@@ -1,7 +1,100 @@
-import { render } from '../../vendor/lit-html.js';
-import { emptyState } from '../../lib/states.js';
+// The Cluster page. Each route is polled on its own, so that a slow or failing route does not delay the others.
+import { html, nothing, render } from '../../vendor/lit-html.js';
+import { formatTime } from '../../lib/format.js';
+import { poll } from '../../lib/poll.js';
+import { errorState, loadingState } from '../../lib/states.js';
+import { ActivityCharts } from './activity.js';
+import { Feed } from './feed.js';
+import { groupTable } from './groups.js';
+import { loadActivity, loadCluster, loadHealth, loadHistory } from './loaders.js';
+import { nodeTable } from './nodes.js';
+import { Outcomes } from './outcomes.js';
+import { heading, problemList } from './overview.js';
+import { timeline } from './timeline.js';
+import { moveList, uploadCard } from './transfers.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-  render(emptyState('This page has no content.'), root);
+/** @import { Route } from '../../lib/route.js' */
+/** @import { Snapshot } from './loaders.js' */
+/** @import { Operation } from './operations.js' */
+
+const REFRESH_MILLIS = 2000;
+/** The server takes an activity sample at this interval. */
+const ACTIVITY_REFRESH_MILLIS = 5000;
+
+/**
+ * @param {HTMLElement} root
+ * @param {Route} route
+ */
+export function mount(root, { signal }) {
+  const cluster = new Feed(loadCluster);
+  const health = new Feed(loadHealth);
+  const history = new Feed(loadHistory);
+  const activity = new Feed(loadActivity);
+  const charts = new ActivityCharts(signal);
+  const outcomes = new Outcomes(draw, signal);
+
+  /** @param {{refresh: (signal: AbortSignal) => Promise<void>}} feed */
+  async function refresh(feed) {
+    await feed.refresh(signal);
+    draw();
+  }
+
+  function refreshAll() {
+    return Promise.all([cluster, health, history, activity].map(refresh));
+  }
+
+  /** @param {Operation} operation */
+  async function perform(operation) {
+    if (await outcomes.perform(operation)) await refreshAll();
+  }
+
+  function draw() {
+    if (signal.aborted) return;
+    if (cluster.value) render(content(cluster.value), root);
+    else render(cluster.error ? errorState(cluster.error, refreshAll) : loadingState(), root);
+  }
+
+  /** @param {Snapshot} snapshot */
+  function content(snapshot) {
+    return html`
+      ${heading(snapshot, health.error || cluster.error ? null : health.value, cluster.loadedAt, perform)}
+      ${cluster.error ? outdatedNotice() : nothing}
+      ${section(health, ({ problems }) => problemList(problems))}
+      ${moveList(snapshot.moves)}
+      <section id="activity" class="card stack" aria-label="Activity">
+        ${section(activity, (value) => charts.view(value))}
+      </section>
+      ${nodeTable(snapshot, perform)}
+      ${groupTable(snapshot, perform)}
+      <div class="lower">
+        <section id="timeline" class="card stack"><h2>Timeline</h2>${section(history, timeline)}</section>
+        ${uploadCard(snapshot.status)}
+      </div>
+      ${outcomes.view()}
+    `;
+  }
+
+  function outdatedNotice() {
+    return html`
+      <div id="outdated">
+        ${errorState(cluster.error)}
+        <p class="notice critical">This page shows the data from ${formatTime(cluster.loadedAt)}, and keeps retrying.</p>
+      </div>
+    `;
+  }
+
+  /**
+   * Shows a feed's last value. Its error is omitted if the whole page is already marked as outdated.
+   * @template T
+   * @param {Feed<T>} feed
+   * @param {(value: T) => unknown} view
+   */
+  function section({ value, error }, view) {
+    const missing = error ? nothing : loadingState();
+    return html`${error && !cluster.error ? errorState(error) : nothing}${value === null ? missing : view(value)}`;
+  }
+
+  draw();
+  for (const feed of [cluster, health, history]) poll(() => refresh(feed), REFRESH_MILLIS, signal);
+  poll(() => refresh(activity), ACTIVITY_REFRESH_MILLIS, signal);
 }

@@ -1,0 +1,96 @@
+// Data in transit: replicas that move between nodes, and uploads to the object store.
+import { html, nothing } from '../../vendor/lit-html.js';
+import { formatBytes, formatCount, formatDuration } from '../../lib/format.js';
+import { badge, emptyState } from '../../lib/states.js';
+
+/** @import { Move } from './model.js' */
+/** @import { GroupUploads, ObjectStore, Status } from './responses.js' */
+
+/** @param {Move[]} moves */
+export function moveList(moves) {
+  if (moves.length === 0) return nothing;
+  return html`
+    <section id="moves" class="card stack">
+      <h2>Moves in progress</h2>
+      <ul class="columns">${moves.map(moveItem)}</ul>
+    </section>
+  `;
+}
+
+/** @param {Move} move the size is unknown unless a snapshot is being copied */
+function moveItem({ group, to, done, total }) {
+  const label = `${group} to ${to}`;
+  return html`
+    <li>
+      <div class="row">
+        <span class="grow">${label}</span>
+        <span class="muted">${total > 0 ? `${formatBytes(done)} of ${formatBytes(total)}` : 'catching up'}</span>
+      </div>
+      ${total > 0 ? html`<progress aria-label=${label} value=${done / total}></progress>` : nothing}
+    </li>
+  `;
+}
+
+/** @param {Status} status */
+export function uploadCard({ object_store: store, pending_uploads: pending }) {
+  const hint = html`
+    Uploads and backups need an S3 bucket or a directory, such as <code>--storage-object-store-dir</code>.
+  `;
+  return html`
+    <section id="uploads" class="card stack">
+      <h2>Uploads</h2>
+      ${store ? uploadDetails(store, pending) : emptyState('No object store is configured.', hint)}
+    </section>
+  `;
+}
+
+/**
+ * @param {ObjectStore} store
+ * @param {number} pending
+ */
+function uploadDetails(store, pending) {
+  return html`
+    <dl>
+      <dt>Object store</dt>
+      <dd><code>${store.location}</code></dd>
+      <dt>Pending uploads</dt>
+      <dd>${formatCount(pending)}</dd>
+      <dt>Restore point</dt>
+      <dd>${restorePoint(store.restore_point_age_seconds)}</dd>
+    </dl>
+    ${store.last_error ? html`<p class="notice warning">${store.last_error}</p>` : nothing}
+    ${store.groups.length > 1 ? uploadsByGroup(store.groups) : nothing}
+  `;
+}
+
+/** @param {GroupUploads[]} groups */
+function uploadsByGroup(groups) {
+  /** @param {GroupUploads} uploads */
+  const row = (uploads) => html`
+    <tr>
+      <th scope="row">${uploads.group} ${uploads.last_error ? badge('failing', 'warning') : nothing}</th>
+      <td class="number">${formatCount(uploads.pending_uploads)}</td>
+      <td class="number">${restorePoint(uploads.restore_point_age_seconds)}</td>
+    </tr>
+  `;
+  return html`
+    <details>
+      <summary>By shard group</summary>
+      <table>
+        <thead>
+          <tr><th>Group</th><th class="number">Pending</th><th class="number">Restore point</th></tr>
+        </thead>
+        <tbody>${groups.map(row)}</tbody>
+      </table>
+    </details>
+  `;
+}
+
+/**
+ * @param {number | null} ageSeconds
+ * @returns {string}
+ */
+function restorePoint(ageSeconds) {
+  if (ageSeconds === null) return 'unknown';
+  return ageSeconds === 0 ? 'up to date' : `${formatDuration(ageSeconds * 1000)} old`;
+}
