@@ -2,7 +2,7 @@ package io.lynse.coordinator.events;
 
 import io.lynse.coordinator.events.HealthSnapshot.NodeCondition;
 import io.lynse.http.history.ClusterEvent;
-import io.lynse.http.history.ClusterEvent.Type;
+import io.lynse.http.history.ClusterEvent.EventType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,14 +68,14 @@ record HealthEvents(
                             if (condition == NodeCondition.DOWN && down.add(node)) {
                                 found.add(
                                         new ClusterEvent(
-                                                Type.NODE_DOWN,
+                                                EventType.NODE_DOWN,
                                                 null,
                                                 node,
                                                 "Node " + node + " is down or unreachable."));
                             } else if (condition == NodeCondition.UP && down.remove(node)) {
                                 found.add(
                                         new ClusterEvent(
-                                                Type.NODE_UP,
+                                                EventType.NODE_UP,
                                                 null,
                                                 node,
                                                 "Node " + node + " is up."));
@@ -91,11 +91,11 @@ record HealthEvents(
             String message =
                     "No quorum of the metadata owners is reachable. Failover and catalog changes"
                             + " need one.";
-            found.add(new ClusterEvent(Type.QUORUM_LOST, null, null, message));
+            found.add(new ClusterEvent(EventType.QUORUM_LOST, null, null, message));
         } else if (outage == null && Outage.isReported(quorumOutage)) {
             found.add(
                     new ClusterEvent(
-                            Type.QUORUM_RESTORED,
+                            EventType.QUORUM_RESTORED,
                             null,
                             null,
                             "The metadata owners have a quorum."));
@@ -116,13 +116,14 @@ record HealthEvents(
                             String message =
                                     "Group " + group + " has no working primary: " + reason + ".";
                             found.add(
-                                    new ClusterEvent(Type.GROUP_UNAVAILABLE, group, null, message));
+                                    new ClusterEvent(
+                                            EventType.GROUP_UNAVAILABLE, group, null, message));
                         });
         groupOutages.forEach(
                 (group, outage) -> {
                     if (!outage.reported() || outages.containsKey(group)) return;
                     String message = "Group " + group + " has a working primary.";
-                    found.add(new ClusterEvent(Type.GROUP_AVAILABLE, group, null, message));
+                    found.add(new ClusterEvent(EventType.GROUP_AVAILABLE, group, null, message));
                 });
         return Collections.unmodifiableMap(outages);
     }

@@ -1,7 +1,7 @@
 package io.lynse.coordinator.events;
 
 import io.lynse.http.history.ClusterEvent;
-import io.lynse.http.history.ClusterEvent.Type;
+import io.lynse.http.history.ClusterEvent.EventType;
 import io.lynse.metadata.ClusterImage;
 import io.lynse.metadata.HostImage;
 import io.lynse.metadata.LeaseImage;
@@ -36,7 +36,7 @@ final class ImageEvents {
         after.groups().values().forEach(this::compareGroup);
         for (String name : hosts(before).keySet()) {
             if (hosts(after).containsKey(name)) continue;
-            addForNode(Type.NODE_REMOVED, name, "Node %s was removed from the cluster.");
+            addForNode(EventType.NODE_REMOVED, name, "Node %s was removed from the cluster.");
         }
         return List.copyOf(events);
     }
@@ -44,18 +44,20 @@ final class ImageEvents {
     private void compareLeases() {
         LeaseImage.Holder leader = after.lease().holder();
         if (leader == null || after.lease().epoch().equals(before.lease().epoch())) return;
-        addForNode(Type.LEADER_CHANGED, leader.coordinator(), "%s became the leader.");
+        addForNode(EventType.LEADER_CHANGED, leader.coordinator(), "%s became the leader.");
     }
 
     private void compareHost(HostImage host) {
         HostImage old = hosts(before).get(host.name());
         if (old == null) {
-            addForNode(Type.NODE_JOINED, host.name(), "Node %s joined the cluster.");
+            addForNode(EventType.NODE_JOINED, host.name(), "Node %s joined the cluster.");
         } else if (host.draining() && !old.draining()) {
-            addForNode(Type.NODE_DRAINING, host.name(), "Node %s is being drained.");
+            addForNode(EventType.NODE_DRAINING, host.name(), "Node %s is being drained.");
         } else if (!host.draining() && old.draining()) {
             addForNode(
-                    Type.NODE_DRAIN_CANCELLED, host.name(), "Node %s is no longer being drained.");
+                    EventType.NODE_DRAIN_CANCELLED,
+                    host.name(),
+                    "Node %s is no longer being drained.");
         }
     }
 
@@ -63,7 +65,7 @@ final class ImageEvents {
         ShardGroupImage old = before.groups().get(group.id());
         if (old == null) {
             add(
-                    Type.GROUP_ADDED,
+                    EventType.GROUP_ADDED,
                     group,
                     group.primary(),
                     "Group %s was added with its primary on %s.");
@@ -78,16 +80,20 @@ final class ImageEvents {
             if (explained && (member.equals(group.primary()) || member.equals(old.primary())))
                 continue;
             if (!hasUri(old.members(), member)) {
-                add(Type.REPLICA_ADDED, group, member, "A replica of group %s was added on %s.");
+                add(
+                        EventType.REPLICA_ADDED,
+                        group,
+                        member,
+                        "A replica of group %s was added on %s.");
             } else if (inSync && !wasInSync) {
                 add(
-                        Type.REPLICA_IN_SYNC,
+                        EventType.REPLICA_IN_SYNC,
                         group,
                         member,
                         "The replica of group %s on %s is in sync.");
             } else if (!inSync && wasInSync) {
                 add(
-                        Type.REPLICA_STALE,
+                        EventType.REPLICA_STALE,
                         group,
                         member,
                         "The replica of group %s on %s left the in-sync set.");
@@ -95,7 +101,11 @@ final class ImageEvents {
         }
         for (MemberImage member : old.members()) {
             if (hasUri(group.members(), member)) continue;
-            add(Type.REPLICA_REMOVED, group, member, "The replica of group %s on %s was removed.");
+            add(
+                    EventType.REPLICA_REMOVED,
+                    group,
+                    member,
+                    "The replica of group %s on %s was removed.");
         }
     }
 
@@ -114,19 +124,19 @@ final class ImageEvents {
         boolean moved = !previous.uri().equals(group.primary().uri());
         boolean known =
                 moved && group.version() == old.version() + 1 && group.members().contains(previous);
-        Type type;
+        EventType type;
         String change;
         if (!moved) {
-            type = Type.PRIMARY_CHANGED;
+            type = EventType.PRIMARY_CHANGED;
             change = "has a new primary epoch on " + to;
         } else if (!known) {
-            type = Type.PRIMARY_CHANGED;
+            type = EventType.PRIMARY_CHANGED;
             change = "changed its primary from " + from + " to " + to;
         } else if (group.activeMembers().contains(previous)) {
-            type = Type.SWITCHOVER;
+            type = EventType.SWITCHOVER;
             change = "handed over its primary role from " + from + " to " + to;
         } else {
-            type = Type.FAILOVER;
+            type = EventType.FAILOVER;
             change = "failed over from " + from + " to " + to;
         }
         String message =
@@ -141,13 +151,13 @@ final class ImageEvents {
         return members.stream().anyMatch(other -> other.uri().equals(member.uri()));
     }
 
-    private void add(Type type, ShardGroupImage group, MemberImage member, String template) {
+    private void add(EventType type, ShardGroupImage group, MemberImage member, String template) {
         String node = nodeName(member);
         String name = group.id().value();
         events.add(new ClusterEvent(type, name, node, template.formatted(name, node)));
     }
 
-    private void addForNode(Type type, String node, String template) {
+    private void addForNode(EventType type, String node, String template) {
         events.add(new ClusterEvent(type, null, node, template.formatted(node)));
     }
 

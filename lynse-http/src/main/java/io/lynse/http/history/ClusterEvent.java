@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the name or URI of the affected node, if any
  */
 public record ClusterEvent(
-        Type type, @Nullable String group, @Nullable String node, String message) {
+        EventType type, @Nullable String group, @Nullable String node, String message) {
     /** How urgently an operator should look at an event. */
     public enum Severity {
         INFO,
@@ -18,7 +18,7 @@ public record ClusterEvent(
     }
 
     /** The kinds of events. Their lower-case names are part of the public API. */
-    public enum Type {
+    public enum EventType {
         STARTED(Severity.INFO),
         FAILOVER(Severity.WARNING),
         SWITCHOVER(Severity.INFO),
@@ -42,7 +42,7 @@ public record ClusterEvent(
 
         private final Severity severity;
 
-        Type(Severity severity) {
+        EventType(Severity severity) {
             this.severity = severity;
         }
 

@@ -32,7 +32,7 @@ public final class EventHistory {
         this.clock = clock;
         since = now();
         String message = observer + " started. Its event history begins here.";
-        add(new ClusterEvent(ClusterEvent.Type.STARTED, null, observer, message));
+        add(new ClusterEvent(ClusterEvent.EventType.STARTED, null, observer, message));
     }
 
     /** Appends an event, and discards the oldest one if the history is full. */

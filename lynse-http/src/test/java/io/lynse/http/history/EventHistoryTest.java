@@ -31,7 +31,7 @@ class EventHistoryTest {
 
     private void add(int count) {
         for (int i = 0; i < count; i++)
-            history.add(new ClusterEvent(ClusterEvent.Type.NODE_UP, null, "b", "up"));
+            history.add(new ClusterEvent(ClusterEvent.EventType.NODE_UP, null, "b", "up"));
     }
 
     private static List<Long> numbers(EventHistory.Excerpt excerpt) {
