@@ -27,25 +27,24 @@ import java.util.stream.IntStream;
 /** Tests the Logs page of the console in a browser. */
 class LogsPageIT {
 
-    /** The stream {@code page-web} has one event every 10 seconds for an hour from this time. */
-    private static final Instant START =
-            Instant.now().truncatedTo(ChronoUnit.HOURS).minusSeconds(7200);
-
-    private static final String HOUR = "&from=" + START + "&to=" + START.plusSeconds(3600);
     private static final String QUERY_SYNTAX = "a\" OR \"b\\ | head 1";
     private static final List<String> PATHS = List.of("/a*", "/about", QUERY_SYNTAX);
     private static final String FIRST_EVENT = ".events tbody:first-of-type";
+
+    /** The stream {@code page-web} has one event every 10 seconds for an hour from this time. */
+    private static Instant start;
 
     @RegisterExtension final Browser browser = new Browser();
 
     @BeforeAll
     static void storeEvents() throws IOException {
+        start = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(2, ChronoUnit.HOURS);
         ingest(IntStream.range(0, 360).mapToObj(LogsPageIT::request).toList());
     }
 
     @Test
     void theUrlHoldsTheQueryTheRangeAndTheView() {
-        open("from page-web", HOUR).waitForText("#event-count", "360 events");
+        open("from page-web", storedHour()).waitForText("#event-count", "360 events");
         browser.waitForText(FIRST_EVENT, "request 359").waitForText("#row-count", "100 rows");
         browser.click("#more-rows").waitForText("#row-count", "200 rows");
 
@@ -65,7 +64,8 @@ class LogsPageIT {
     @Test
     void aSyntaxErrorIsMarkedAndItsSuggestionCanBeApplied() {
         // The server counts code points, and the emoji is two UTF-16 units.
-        open("from page-web NOT \uD83D\uDE00 | stast count", HOUR).waitForCount("#query-error", 1);
+        open("from page-web NOT \uD83D\uDE00 | stast count", storedHour())
+                .waitForCount("#query-error", 1);
         assertThat(browser.texts("#query-error mark")).containsExactly("stast");
 
         browser.click("#query-error button", "Use stats").waitForText(".plain", "360");
@@ -74,10 +74,10 @@ class LogsPageIT {
 
     @Test
     void theHistogramZoomsByKeyboardAndByDragging() {
-        open("from page-web", HOUR).waitForText("#event-count", "360 events");
+        open("from page-web", storedHour()).waitForText("#event-count", "360 events");
         browser.script("document.querySelector('#histogram button').focus()");
         browser.press(Keys.TAB, Keys.ENTER).waitForText("#event-count", "180 events");
-        assertThat(Instant.parse(parameter("from"))).isEqualTo(START.plusSeconds(900));
+        assertThat(Instant.parse(parameter("from"))).isEqualTo(start.plusSeconds(900));
 
         WebElement plot = browser.driver().findElement(By.cssSelector("#histogram .u-over"));
         new Actions(browser.driver())
@@ -90,13 +90,14 @@ class LogsPageIT {
         browser.waitUntil(
                 () ->
                         assertThat(Instant.parse(parameter("from")))
-                                .isCloseTo(START.plusSeconds(1800), tolerance));
-        assertThat(Instant.parse(parameter("to"))).isCloseTo(START.plusSeconds(2250), tolerance);
+                                .isCloseTo(start.plusSeconds(1800), tolerance));
+        assertThat(Instant.parse(parameter("to"))).isCloseTo(start.plusSeconds(2250), tolerance);
     }
 
     @Test
     void aFieldFilterMatchesItsValueLiterally() {
-        open("from page-web | stats count", HOUR).click("#fields .disclosure", "user's path");
+        open("from page-web | stats count", storedHour())
+                .click("#fields .disclosure", "user's path");
         browser.click(".top-values .value", QUERY_SYNTAX).waitForText(".plain", "120");
         browser.waitForCount(".top-values li", 1).script("history.back()");
 
@@ -108,11 +109,11 @@ class LogsPageIT {
 
     @Test
     void aTimechartHasALinePerGroupAndStatsHasABarPerGroup() {
-        open("from page-web | timechart span=5m count by status", HOUR);
+        open("from page-web | timechart span=5m count by status", storedHour());
         browser.waitForCount("#results canvas", 1);
         assertThat(browser.texts("#results .u-label")).containsExactly("Time", "200", "500");
 
-        open("from page-web | stats count by status", HOUR + "&view=chart");
+        open("from page-web | stats count by status", storedHour() + "&view=chart");
         browser.waitForCount(".bars progress", 2);
         assertThat(browser.texts(".bars tbody :is(th, .number)"))
                 .containsExactly("200", "270", "500", "90");
@@ -120,7 +121,7 @@ class LogsPageIT {
 
     @Test
     void aNewerQueryAbortsTheOlderOneAndAnIncompleteResultIsLabelled() {
-        open("from page-none", HOUR).waitForText("The query has no results");
+        open("from page-none", storedHour()).waitForText("The query has no results");
         // The first query never completes, and the second gets the metadata of a degraded cluster.
         browser.script(
                 """
@@ -206,12 +207,16 @@ class LogsPageIT {
         return String.valueOf(browser.script("return document.getElementById('log-query').value"));
     }
 
+    private static String storedHour() {
+        return "&from=" + start + "&to=" + start.plusSeconds(3600);
+    }
+
     private static Map<String, ?> request(int n) {
         return Map.of(
                 "index",
                 "page-web",
                 "time",
-                START.getEpochSecond() + n * 10L,
+                start.getEpochSecond() + n * 10L,
                 "event",
                 "request " + n,
                 "fields",
