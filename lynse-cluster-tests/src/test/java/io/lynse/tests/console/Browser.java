@@ -87,6 +87,11 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
         return this;
     }
 
+    Browser clearCache() {
+        chromium().devTools("Network.clearBrowserCache", Map.of());
+        return this;
+    }
+
     Browser reload() {
         driver().navigate().refresh();
         return this;

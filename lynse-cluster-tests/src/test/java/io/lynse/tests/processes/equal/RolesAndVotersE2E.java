@@ -50,6 +50,7 @@ class RolesAndVotersE2E {
             ApiResponse misdirected = meta.api().post("/collection_shape", POINTS);
             assertThat(misdirected.status()).isEqualTo(421);
             assertThat(misdirected.text()).contains("wrong_node_role");
+            assertThat(meta.api().get("/console/").status()).isEqualTo(200);
 
             var traffic = new Traffic(query, POINTS);
             try (traffic) {
