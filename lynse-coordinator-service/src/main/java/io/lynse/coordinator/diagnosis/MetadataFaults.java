@@ -30,7 +30,7 @@ final class MetadataFaults {
         var problems = new ArrayList<HealthProblem>();
         seen.reported().forEach(problem -> explain(problem).ifPresent(problems::add));
         if (!seen.hasQuorum()) {
-            problems.add(noQuorum());
+            if (!isQuorumMisconfigured()) problems.add(noQuorum());
             return problems;
         }
         if (problems.isEmpty()) {
@@ -58,16 +58,33 @@ final class MetadataFaults {
         return problems;
     }
 
+    /** Returns whether only misconfigured nodes are missing. Their problems have the action. */
+    private boolean isQuorumMisconfigured() {
+        List<String> missing = missingOwners();
+        return !missing.isEmpty()
+                && !hasLostMajority()
+                && missing.stream().allMatch(nodes::isMisconfigured);
+    }
+
+    private List<String> missingOwners() {
+        return seen.owners().stream()
+                .filter(owner -> !owner.responds())
+                .map(SeenOwner::node)
+                .sorted()
+                .toList();
+    }
+
+    private boolean hasLostMajority() {
+        return seen.owners().stream().filter(owner -> !owner.lost()).count()
+                <= seen.owners().size() / 2;
+    }
+
     private HealthProblem noQuorum() {
         int quorum = seen.owners().size() / 2 + 1;
-        List<String> missing =
-                seen.owners().stream()
-                        .filter(owner -> !owner.responds())
-                        .map(SeenOwner::node)
-                        .toList();
+        List<String> missing = missingOwners();
         int responding = seen.owners().size() - missing.size();
         String action;
-        if (seen.owners().stream().filter(owner -> !owner.lost()).count() < quorum) {
+        if (hasLostMajority()) {
             action =
                     (seen.hasEqualNodes() ? MetadataAdvice.EQUAL_NODES : MetadataAdvice.SHARD_NODES)
                             .lostQuorum();
@@ -75,11 +92,6 @@ final class MetadataFaults {
             action =
                     "Wait a few seconds for the election. If it does not end, open the owners' gRPC"
                             + " ports to each other";
-        } else if (missing.stream().anyMatch(nodes::isMisconfigured)) {
-            action =
-                    "Correct the problem that is reported for "
-                            + Phrases.list(missing)
-                            + ", which also restores the quorum";
         } else {
             int needed = quorum - responding;
             action =

@@ -250,6 +250,8 @@ final class NodeFaults {
         String impact = "";
         if (!blocked.isEmpty()) {
             impact = " Writes to " + Phrases.shardGroups(blocked) + " fail";
+        } else if (severity == Level.CRITICAL) {
+            impact = " The metadata has no quorum";
         } else if (!groups.isEmpty()) {
             impact = " Redundancy is reduced in " + Phrases.shardGroups(groups);
         }

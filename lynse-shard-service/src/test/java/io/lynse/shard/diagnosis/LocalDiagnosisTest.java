@@ -1,0 +1,70 @@
+package io.lynse.shard.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.lynse.http.health.HealthReport;
+import io.lynse.model.cluster.UploadReport;
+import io.lynse.storage.disk.DiskLevel;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
+
+import java.util.List;
+import java.util.Map;
+
+class LocalDiagnosisTest {
+
+    private static final UploadReport FAILING = UploadReport.inactive("s3://b").orError("failed");
+
+    static final List<Arguments> TABLE =
+            List.of(
+                    arguments(
+                            new LocalDiagnosis(
+                                    null, null, null, DiskLevel.OK, Map.of(), null, null),
+                            "healthy []"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null, null, null, DiskLevel.LOW, Map.of(), null, null),
+                            "healthy [info disk_low]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null,
+                                    null,
+                                    null,
+                                    DiskLevel.FULL,
+                                    Map.of("d/c", "no space"),
+                                    null,
+                                    null),
+                            "degraded [critical disk_full, critical collection_unavailable]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    "g1", null, null, DiskLevel.FULL, Map.of(), null, null),
+                            "degraded [warning disk_full, info local_view]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null, "bad log", "bad log", DiskLevel.OK, Map.of(), null, null),
+                            "down [critical data_corrupt]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null, null, "fsync", DiskLevel.LOW, Map.of(), FAILING, null),
+                            "degraded [critical restart_required, warning upload_failing, info"
+                                    + " disk_low]"),
+                    arguments(
+                            new LocalDiagnosis(
+                                    null, null, null, DiskLevel.OK, Map.of(), null, "50%"),
+                            "degraded [critical restore_running]"));
+
+    @ParameterizedTest(name = "{1}")
+    @FieldSource("TABLE")
+    void diagnoses(LocalDiagnosis node, String expected) {
+        HealthReport report = node.report();
+        List<String> problems =
+                report.problems().stream()
+                        .map(problem -> problem.severity() + " " + problem.code())
+                        .toList();
+
+        assertThat(report.status() + " " + problems).isEqualTo(expected);
+    }
+}
