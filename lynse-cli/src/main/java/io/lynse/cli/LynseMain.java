@@ -1,5 +1,7 @@
 package io.lynse.cli;
 
+import io.lynse.cli.vectors.CollectionsCommand;
+import io.lynse.cli.vectors.SearchCommand;
 import io.lynse.cli.adopt.AdoptionFailedException;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LogRequestException;
@@ -39,10 +41,13 @@ import java.util.Map;
             IngestCommand.class,
             QueryCommand.class,
             TailCommand.class,
+            CollectionsCommand.class,
+            SearchCommand.class,
             StatusCommand.class,
             ClusterCommand.class,
             BackupCommand.class,
             BenchCommand.class,
+            CompletionCommand.class,
             HelpCommand.class
         },
         footer = {

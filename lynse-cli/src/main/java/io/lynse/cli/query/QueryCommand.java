@@ -3,7 +3,6 @@ package io.lynse.cli.query;
 import io.lynse.cli.client.ConnectionOptions;
 import io.lynse.cli.client.LogRequestException;
 import io.lynse.cli.client.LogsClient;
-import io.lynse.cli.client.TerminalText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +30,6 @@ public final class QueryCommand implements Callable<Integer> {
 
     /** The default limit. Results with a higher limit are streamed. */
     private static final int PAGE_ROWS = 1_000;
-
-    enum ResultFormat {
-        TABLE,
-        JSON,
-        CSV
-    }
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -105,7 +98,7 @@ public final class QueryCommand implements Callable<Integer> {
     }
 
     private void printPage(ResultRows result) {
-        try (RowPrinter printer = printer(result.columns())) {
+        try (RowPrinter printer = format.printer(out(), result.columns())) {
             result.rows().forEach(printer::print);
         }
         if (result.total() > result.rows().size()) {
@@ -119,7 +112,7 @@ public final class QueryCommand implements Callable<Integer> {
 
     private void printStream(LogsClient client, Map<String, Object> parameters, long rowsMax) {
         var received = new AtomicLong();
-        try (RowPrinter printer = printer(List.of())) {
+        try (RowPrinter printer = format.printer(out(), List.of())) {
             client.stream(
                     parameters,
                     row -> {
@@ -134,15 +127,6 @@ public final class QueryCommand implements Callable<Integer> {
         } else if (received.get() == 0) {
             note("No results.");
         }
-    }
-
-    private RowPrinter printer(List<String> columns) {
-        PrintWriter out = out();
-        return switch (format) {
-            case TABLE -> new TablePrinter(out, columns);
-            case JSON -> row -> out.print(TerminalText.escape(row.toString()) + "\n");
-            case CSV -> new CsvPrinter(out, columns);
-        };
     }
 
     private long rowsMax() {

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks the arguments of a query, and shows the position of a syntax error. */
-final class QueryText {
+public final class QueryText {
 
     private static final Pattern POSITION = Pattern.compile("position ([0-9]{1,9})");
     private static final int CONTEXT_CHARS = 50;
@@ -20,7 +20,7 @@ final class QueryText {
     private QueryText() {}
 
     /** Rejects a query that the JVM could not decode, because it would silently match nothing. */
-    static void requireDecoded(CommandLine command, String query) {
+    public static void requireDecoded(CommandLine command, String query) {
         if (query.indexOf(REPLACEMENT_CHARACTER) >= 0
                 && !"UTF-8".equals(System.getProperty("native.encoding"))) {
             throw new ParameterException(

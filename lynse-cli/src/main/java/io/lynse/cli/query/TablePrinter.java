@@ -25,6 +25,7 @@ public final class TablePrinter implements RowPrinter {
     private static final List<String> EVENT_COLUMNS = List.of("_time", "_raw");
 
     private final PrintWriter out;
+    private final boolean hasNamedColumns;
     private final Map<String, Integer> widths = new LinkedHashMap<>();
     private final List<Map<String, String>> page = new ArrayList<>();
     private String header = "";
@@ -36,13 +37,15 @@ public final class TablePrinter implements RowPrinter {
      */
     public TablePrinter(PrintWriter out, List<String> columns) {
         this.out = out;
+        this.hasNamedColumns = !columns.isEmpty();
         columns.forEach(column -> widen(column, ""));
     }
 
     @Override
     public void print(JsonNode row) {
         var cells = new LinkedHashMap<String, String>();
-        for (String column : ResultRows.isWholeEvent(row) ? EVENT_COLUMNS : row.propertyNames()) {
+        boolean isEvent = !hasNamedColumns && ResultRows.isWholeEvent(row);
+        for (String column : isEvent ? EVENT_COLUMNS : row.propertyNames()) {
             String cell = TerminalText.escape(ResultRows.text(row.path(column)));
             cells.put(column, cell);
             widen(column, cell);

@@ -72,7 +72,7 @@ public final class NodeSummary {
         return align(rows);
     }
 
-    /** Formats one entry of {@code moves}. The size is unknown until a snapshot transfer starts. */
+    /** Formats one replica move. The size is unknown until a snapshot transfer starts. */
     public static String move(JsonNode move) {
         String line = "moving " + text(move, "group") + " to " + text(move, "to");
         long total = move.path("bytes_total").asLong(0);

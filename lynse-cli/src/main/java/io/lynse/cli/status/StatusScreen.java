@@ -40,7 +40,7 @@ final class StatusScreen {
             top.addAll(paragraphs(problem(problem), wrap));
             String command = problem.path("command").asString("");
             // A wrapped command could not be copied.
-            if (!command.isEmpty()) top.add(TerminalText.escape("  run: " + command));
+            if (!command.isEmpty()) top.add(TerminalText.escape("  command: " + command));
         }
         List<String> bottom = paragraphs(totals(snapshot), wrap);
         int tableLines = LINES_MAX - height(top) - height(bottom) - 2;

@@ -1,0 +1,168 @@
+package io.lynse.cli.vectors;
+
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import io.lynse.cli.CommandFailedException;
+import picocli.CommandLine.Model.CommandSpec;
+import io.lynse.cli.client.ConnectionOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.io.IOException;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import io.lynse.cli.client.LynseClient;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import java.io.PrintWriter;
+import io.lynse.cli.query.QueryText;
+import io.lynse.cli.query.ResultFormat;
+import io.lynse.cli.query.RowPrinter;
+import picocli.CommandLine.Spec;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import io.lynse.cli.client.Target;
+import io.lynse.cli.client.TargetConverter;
+
+/** Searches a collection and prints the hits. */
+@Command(
+        name = "search",
+        description = "Searches a collection by row, by vector or by text.",
+        sortOptions = false)
+public final class SearchCommand implements Callable<Integer> {
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Enough for the largest dimension, 16,384, at 64 characters per component. */
+    private static final int VECTOR_BYTES_MAX = 1 << 20;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "DATABASE/COLLECTION",
+            converter = TargetConverter.class,
+            description = "the collection, as lynse collections lists it")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Target target;
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "search with the vector of this row; write a string of digits as '\"42\"'")
+    private @Nullable String id;
+
+    @Option(
+            names = "--vector",
+            paramLabel = "NUMBERS",
+            description = "search with this vector, such as 0.1,0.2,0.3; - reads standard input")
+    private @Nullable String vector;
+
+    @Option(names = "--text", paramLabel = "TEXT", description = "search the text fields with BM25")
+    private @Nullable String text;
+
+    @Option(
+            names = "--where",
+            paramLabel = "FILTER",
+            description = "only rows that match, for example \"year >= 2020\"")
+    private @Nullable String where;
+
+    @Option(names = "-k", paramLabel = "N", description = "the number of hits; default 10")
+    private int hitsMax = 10;
+
+    @Option(
+            names = "--fields",
+            paramLabel = "NAME",
+            split = ",",
+            description = "print only these fields; default all")
+    private List<String> fields = new ArrayList<>();
+
+    @Option(
+            names = {"--output", "--format"},
+            paramLabel = "FORMAT",
+            description = "table, json (one object per line) or csv; default table")
+    private ResultFormat format = ResultFormat.TABLE;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private ConnectionOptions connection;
+
+    @Override
+    public Integer call() {
+        validate();
+        List<JsonNode> rows;
+        try (LynseClient client = connection.connect(spec.commandLine(), CALL_TIMEOUT)) {
+            rows = HitRows.of(search(client).path("items"), fields, format);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        try (RowPrinter printer = format.printer(out, HitRows.COLUMNS)) {
+            rows.forEach(printer::print);
+        }
+        out.flush();
+        if (rows.isEmpty()) spec.commandLine().getErr().println("No results.");
+        return out.checkError() ? 1 : 0;
+    }
+
+    private void validate() {
+        if (Stream.of(id, vector, text).filter(Objects::nonNull).count() != 1) {
+            throw usageError("give exactly one of --id, --vector and --text");
+        }
+        if (hitsMax < 1) throw usageError("-k must be at least 1");
+        Stream.of(id, text, where)
+                .filter(Objects::nonNull)
+                .forEach(value -> QueryText.requireDecoded(spec.commandLine(), value));
+    }
+
+    private JsonNode search(LynseClient client) {
+        Map<String, Object> body = body();
+        body.put("k", hitsMax);
+        body.put("return_fields", true);
+        if (where != null) body.put("where", where);
+        if (text != null) body.put("text", text);
+        if (vector != null) body.put("vector", parseVector(vector));
+        if (id != null) body.put("vector", vectorOfRow(client, id));
+        return client.call(text == null ? "/search" : "/bm25_search", body);
+    }
+
+    private JsonNode vectorOfRow(LynseClient client, String rowId) {
+        Map<String, Object> body = body();
+        body.put("id", List.of(SearchArguments.id(rowId)));
+        // The item is [vectors, ids, fields].
+        return client.call("/read_by_only_id", body).path("item").path(0).path(0);
+    }
+
+    private float[] parseVector(String argument) {
+        try {
+            return SearchArguments.vector(argument.equals("-") ? readStandardInput() : argument);
+        } catch (IllegalArgumentException invalid) {
+            throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
+        }
+    }
+
+    private String readStandardInput() {
+        try {
+            byte[] bytes = System.in.readNBytes(VECTOR_BYTES_MAX + 1);
+            if (bytes.length > VECTOR_BYTES_MAX) {
+                throw usageError("standard input is larger than 1 MiB. Pass a single vector.");
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException failure) {
+            throw new CommandFailedException("cannot read standard input: " + failure, failure);
+        }
+    }
+
+    private Map<String, Object> body() {
+        return new HashMap<>(
+                Map.of("database_name", target.database(), "collection_name", target.collection()));
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}

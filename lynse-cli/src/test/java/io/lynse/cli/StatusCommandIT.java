@@ -1,0 +1,178 @@
+package io.lynse.cli;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import picocli.CommandLine;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.io.IOException;
+import tools.jackson.databind.json.JsonMapper;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.io.PrintWriter;
+import io.lynse.cli.demo.StubCoordinator.Response;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import java.io.StringWriter;
+import io.lynse.cli.demo.StubCoordinator;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.KeyStore;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/** Tests the options, exit codes and error messages of {@code lynse status}. */
+class StatusCommandIT {
+
+    private static final String HEALTH = "/api/v1/cluster/health";
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+    private StubCoordinator server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = new StubCoordinator().on("/cluster_info", _ -> Response.ok("{}"));
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"healthy, 0", "degraded, 5", "down, 6"})
+    void onlyCheckSetsTheExitCodeByHealth(String level, int exitCode) {
+        server.on(HEALTH, _ -> health(level));
+        assertThat(run("--output", "json")).isZero();
+        assertThat(JsonMapper.shared().readTree(out.toString()).path("status").asString())
+                .isEqualTo(level);
+        assertThat(run("--check")).isEqualTo(exitCode);
+    }
+
+    @Test
+    void olderStandaloneNodeShowsItsHealthAndVersion() {
+        String status = "{\"data\":{\"status\":\"down\",\"nodes\":[{\"id\":\"n1\",\"state\":\"down\"}]}}";
+        server.on("/cluster_info", _ -> Response.error(404, ""))
+                .on("/api/v1/cluster/status", _ -> Response.error(200, status))
+                .on("/health", _ -> Response.error(200, "{\"data\":{\"version\":\"1.2\"}}"));
+        assertThat(run("--check")).isEqualTo(6);
+        assertThat(out.toString()).startsWith("single node down").containsPattern("n1 +down +1.2");
+    }
+
+    @Test
+    void waitOutlastsFailuresAndPrintsOnlyTheLastStatus() {
+        var responses =
+                List.of(Response.error(503, ""), health("degraded"), health("healthy")).iterator();
+        server.on(HEALTH, _ -> responses.next());
+        assertThat(run("--wait", "5m")).as("%s", err).isZero();
+        assertThat(out.toString()).startsWith("cluster healthy").doesNotContain("degraded");
+    }
+
+    @Test
+    void waitThatTimesOutFails() {
+        server.on(HEALTH, _ -> health("down"));
+        assertThat(run("--wait", "1ms")).isEqualTo(1);
+        assertThat(run("--wait", "1ms", "--check")).isEqualTo(6);
+        server.close();
+        assertThat(run("--wait", "1ms", "--check")).isEqualTo(1);
+        assertThat(err.toString()).contains("timed out", "Start the server");
+    }
+
+    @Test
+    void watchContinuesAfterAConnectionFailsAndEndsWhenItsOutputCloses() {
+        server.on(
+                HEALTH,
+                _ -> {
+                    // The stub closes the connection if a handler throws.
+                    if (out.toString().isEmpty()) throw new IllegalStateException("no response");
+                    return health("healthy");
+                });
+        var closesWhenHealthy =
+                new PrintWriter(out) {
+                    @Override
+                    public boolean checkError() {
+                        return out.toString().contains("healthy");
+                    }
+                };
+        CommandLine line = LynseMain.commandLine().setOut(closesWhenHealthy);
+        assertThat(line.execute("status", "--watch", "--url=" + server.uri())).isZero();
+        assertThat(out.toString())
+                .containsSubsequence("no response from", "cluster healthy")
+                .doesNotContain("\u001b");
+    }
+
+    @Test
+    void missingAndRejectedKeysHaveDistinctMessagesAndEndAWait() {
+        server.on("/cluster_info", _ -> Response.error(401, "{\"error\":\"Unauthorized\"}"));
+        assertThat(run("--api-key=")).isEqualTo(1);
+        assertThat(err.toString()).contains("none was sent", "LYNSE_API_KEY");
+        assertThat(run("--api-key=secret", "--wait=1h")).isEqualTo(1);
+        assertThat(err.toString()).contains("rejected the API key").doesNotContain("secret");
+    }
+
+    @Test
+    void otherWebServerIsNotReportedAsACluster() {
+        server.on("/cluster_info", _ -> Response.error(200, "<html>"));
+        assertThat(run()).isEqualTo(1);
+        assertThat(err.toString()).contains("--url").doesNotContain("\tat ");
+    }
+
+    @Test
+    void untrustedCertificateNamesTheTrustStore(@TempDir Path directory) throws Exception {
+        var https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        https.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("key.p12"))));
+        https.start();
+        try {
+            assertThat(runAt("https://127.0.0.1:" + https.getAddress().getPort())).isEqualTo(1);
+        } finally {
+            https.stop(0);
+        }
+        assertThat(err.toString()).contains("certificate verification failed", "trust store");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--wait soon", "--watch --check", "--output xml", "-v --output json"})
+    void invalidOptionsSendNoRequest(String arguments) {
+        assertThat(run(arguments.split(" "))).isEqualTo(2);
+        assertThat(server.requests()).isEmpty();
+    }
+
+    private static SSLContext selfSigned(Path file) throws Exception {
+        var command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+        command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=test"));
+        command.addAll(List.of("-storepass", "changeit", "-keystore", file.toString()));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        char[] password = "changeit".toCharArray();
+        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(file.toFile(), password), password);
+        var context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
+    }
+
+    private static Response health(String level) {
+        String body = "{\"data\":{\"status\":\"" + level + "\",\"problems\":[]}}";
+        return new Response(200, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private int run(String... options) {
+        return runAt(server.uri().toString(), options);
+    }
+
+    private int runAt(String url, String... options) {
+        return LynseMain.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(
+                        Stream.concat(Stream.of("status", "--url=" + url), Stream.of(options))
+                                .toArray(String[]::new));
+    }
+}

@@ -1,0 +1,137 @@
+package io.lynse.cli.status;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import java.util.List;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StatusScreenTest {
+
+    private static final JsonNode MISSING = MissingNode.getInstance();
+
+    private final ObjectNode info = JsonNodeFactory.instance.objectNode();
+    private final ObjectNode status = JsonNodeFactory.instance.objectNode();
+    private final ObjectNode health = JsonNodeFactory.instance.objectNode();
+    private final StatusSnapshot snapshot = new StatusSnapshot(info, status, health, "");
+
+    @Test
+    void largeHealthyClusterFitsWithEveryNodeAndItsVersion() {
+        addCluster(-1);
+        health.put("status", "healthy");
+        List<String> lines = StatusScreen.lines(snapshot, true);
+        assertFits(lines);
+        assertThat(lines)
+                .startsWith("cluster healthy, 10 of 10 nodes up, leader node-0")
+                .endsWith("groups: 12 healthy", "collections: 100");
+        for (int node = 0; node < 10; node++) {
+            assertThat(lines.get(3 + node)).matches("node-%d +up +1\\.%d .*".formatted(node, node));
+        }
+    }
+
+    @Test
+    void problemsDisplaceHealthyNodesButNotTheNodeThatIsDown() {
+        addCluster(9);
+        health.put("status", "degraded");
+        addProblem("node_not_healthy", "warning", "word ".repeat(25) + "end");
+        addProblem("upload_failing", "warning", "The bucket is unreachable.");
+        status.putObject("object_store").put("location", "s3://b/");
+        for (int group = 0; group < 12; group++) {
+            status.withArray("moves").addObject().put("group", "g" + group).put("to", "node-1");
+        }
+        List<String> lines = StatusScreen.lines(snapshot, true);
+        assertFits(lines);
+        assertThat(String.join("\n", lines))
+                .containsSubsequence(
+                        "9 of 10 nodes up",
+                        "degraded: [node_not_healthy] word",
+                        "word end",
+                        "action: Fix node_not_healthy.",
+                        "command: lynse fix",
+                        "degraded: [upload_failing] The bucket is unreachable.",
+                        "node-9  down",
+                        "more nodes: ",
+                        "groups: 9 healthy, 3 degraded",
+                        "g7 g8 g9: node-9 unhealthy",
+                        "moving g0 to node-1",
+                        "10 more moves",
+                        "uploads to s3://b/");
+    }
+
+    @Test
+    void scriptsGetEveryProblemOnOneEscapedLine() {
+        addCluster(-1);
+        health.put("status", "down");
+        String cause = "word ".repeat(40);
+        for (int i = 0; i < 20; i++) addProblem("p" + i, "critical", cause + "\u001b[2J\n");
+        addProblem("metadata_not_replicated", "info", "One owner.");
+        List<String> lines = StatusScreen.lines(snapshot, false);
+        assertThat(lines)
+                .contains("info: [metadata_not_replicated] One owner.")
+                .filteredOn(line -> line.startsWith("degraded: ["))
+                .hasSize(20)
+                .allMatch(line -> line.endsWith(cause + "\\u001b[2J\\n"));
+        assertThat(StatusWatch.frame(StatusWatch.Display.SCREEN, "updated", lines))
+                .startsWith("\u001b[H\u001b[2Kcluster down")
+                .contains("more lines")
+                .satisfies(frame -> assertThat(frame.lines()).hasSizeLessThanOrEqualTo(24));
+    }
+
+    @Test
+    void healthOfAnOlderServerComesFromTheOtherRoutes() {
+        addCluster(-1);
+        info.withArray("degraded_reasons").add("one owner");
+        info.withArray("degraded_codes").add("metadata_not_replicated");
+        var older = new StatusSnapshot(info, MISSING, MISSING, "");
+        assertThat(older.level()).isEqualTo(HealthLevel.HEALTHY);
+        info.withArray("degraded_reasons").add("b is down");
+        assertThat(StatusScreen.lines(older, false))
+                .startsWith("cluster degraded")
+                .contains("degraded: b is down");
+        info.withArray("shard_groups").addObject().put("name", "late").put("leads", false);
+        assertThat(StatusScreen.lines(older, false))
+                .startsWith("cluster down")
+                .contains("  late: no working primary");
+    }
+
+    private static void assertFits(List<String> lines) {
+        assertThat(lines).hasSizeLessThan(24).allMatch(line -> line.length() <= 100);
+    }
+
+    private void addProblem(String code, String severity, String cause) {
+        health.withArray("problems")
+                .addObject()
+                .put("code", code)
+                .put("severity", severity)
+                .put("cause", cause)
+                .put("action", "Fix " + code + ".")
+                .put("command", "lynse fix");
+    }
+
+    /** Adds 10 nodes, 12 groups of three members, and 100 collections. */
+    private void addCluster(int downNode) {
+        status.putArray("moves");
+        for (int node = 0; node < 10; node++) {
+            status.withArray("nodes")
+                    .addObject()
+                    .put("id", "node-" + node)
+                    .put("address", "host" + node + ":9400")
+                    .put("state", node == downNode ? "down" : "up")
+                    .put("leader", node == 0);
+        }
+        for (int number = 0; number < 12; number++) {
+            ObjectNode group = info.withArray("shard_groups").addObject().put("name", "g" + number);
+            for (int member = 0; member < 3; member++) {
+                int node = (number + member) % 10;
+                group.withArray("nodes")
+                        .addObject()
+                        .put("uri", "grpc://host%d:9400/g%d-%d".formatted(node, number, member))
+                        .put("state", node == downNode ? "unhealthy" : "healthy")
+                        .put("release", "1." + node);
+            }
+        }
+        for (int i = 0; i < 100; i++) info.withObject("collections").putObject("db/c" + i);
+    }
+}
