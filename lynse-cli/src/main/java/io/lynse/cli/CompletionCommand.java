@@ -1,20 +1,26 @@
 package io.lynse.cli;
 
 import org.jspecify.annotations.Nullable;
+
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import java.util.Locale;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import java.io.PrintWriter;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.Locale;
 
 /** Prints a shell completion script for all commands. */
 @Command(
         name = "completion",
         description = "Prints the completion script for bash or zsh.",
-        footer = {"", "To enable completion, add this line to ~/.bashrc:", "  source <(lynse completion bash)"})
+        footer = {
+            "",
+            "To enable completion, add this line to ~/.bashrc:",
+            "  source <(lynse completion bash)"
+        })
 final class CompletionCommand implements Runnable {
 
     enum CompletionShell {

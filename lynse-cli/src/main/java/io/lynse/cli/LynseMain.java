@@ -1,7 +1,5 @@
 package io.lynse.cli;
 
-import io.lynse.cli.vectors.CollectionsCommand;
-import io.lynse.cli.vectors.SearchCommand;
 import io.lynse.cli.adopt.AdoptionFailedException;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LogRequestException;
@@ -12,6 +10,8 @@ import io.lynse.cli.ingest.IngestCommand;
 import io.lynse.cli.query.QueryCommand;
 import io.lynse.cli.query.TailCommand;
 import io.lynse.cli.status.StatusCommand;
+import io.lynse.cli.vectors.CollectionsCommand;
+import io.lynse.cli.vectors.SearchCommand;
 import io.lynse.model.ProductVersion;
 
 import org.jspecify.annotations.Nullable;

@@ -1,30 +1,37 @@
 package io.lynse.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import picocli.CommandLine;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import tools.jackson.databind.json.JsonMapper;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.io.PrintWriter;
-import io.lynse.cli.demo.StubCoordinator.Response;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.io.StringWriter;
-import io.lynse.cli.demo.StubCoordinator;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+
+import io.lynse.cli.demo.StubCoordinator;
+import io.lynse.cli.demo.StubCoordinator.Response;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import picocli.CommandLine;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -59,7 +66,8 @@ class StatusCommandIT {
 
     @Test
     void olderStandaloneNodeShowsItsHealthAndVersion() {
-        String status = "{\"data\":{\"status\":\"down\",\"nodes\":[{\"id\":\"n1\",\"state\":\"down\"}]}}";
+        String status =
+                "{\"data\":{\"status\":\"down\",\"nodes\":[{\"id\":\"n1\",\"state\":\"down\"}]}}";
         server.on("/cluster_info", _ -> Response.error(404, ""))
                 .on("/api/v1/cluster/status", _ -> Response.error(200, status))
                 .on("/health", _ -> Response.error(200, "{\"data\":{\"version\":\"1.2\"}}"));
@@ -127,7 +135,8 @@ class StatusCommandIT {
 
     @Test
     void untrustedCertificateNamesTheTrustStore(@TempDir Path directory) throws Exception {
-        var https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        var https =
+                HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         https.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("key.p12"))));
         https.start();
         try {

@@ -1,23 +1,28 @@
 package io.lynse.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import picocli.CommandLine;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.PrintWriter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lynse.cli.demo.StubCoordinator;
 import io.lynse.cli.demo.StubCoordinator.Request;
 import io.lynse.cli.demo.StubCoordinator.Response;
-import java.nio.charset.StandardCharsets;
-import java.io.StringWriter;
-import io.lynse.cli.demo.StubCoordinator;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
+
+import picocli.CommandLine;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /** Tests {@code lynse collections} and {@code lynse search}. */
 class VectorCommandsIT {
@@ -46,7 +51,9 @@ class VectorCommandsIT {
                 new StubCoordinator()
                         .on("/search", _ -> Response.ok(HITS))
                         .on("/bm25_search", _ -> Response.ok(HITS))
-                        .on("/read_by_only_id", _ -> Response.ok("{\"item\":[[[1.5,2.5]],[7],[{}]]}"));
+                        .on(
+                                "/read_by_only_id",
+                                _ -> Response.ok("{\"item\":[[[1.5,2.5]],[7],[{}]]}"));
     }
 
     @AfterEach
@@ -100,7 +107,8 @@ class VectorCommandsIT {
 
     @Test
     void csvHasNoFormulas() {
-        assertThat(run("search", "d/c", "--text", "a", "--output", "csv", "--fields", "title")).isZero();
+        assertThat(run("search", "d/c", "--text", "a", "--output", "csv", "--fields", "title"))
+                .isZero();
         assertThat(server.requests()).extracting(Request::path).containsExactly("/bm25_search");
         assertThat(out.toString().lines())
                 .containsExactly("id,score,title", "7,0.5,a\\u001b[2J", "'=x,-0.25,'=1+1");

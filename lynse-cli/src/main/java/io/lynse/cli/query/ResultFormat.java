@@ -1,9 +1,10 @@
 package io.lynse.cli.query;
 
+import io.lynse.cli.client.TerminalText;
+
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.io.PrintWriter;
-import io.lynse.cli.client.TerminalText;
 
 /** The formats in which a command prints rows. */
 public enum ResultFormat {

@@ -1,24 +1,27 @@
 package io.lynse.cli.vectors;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import io.lynse.cli.CommandFailedException;
-import picocli.CommandLine.Model.CommandSpec;
 import io.lynse.cli.client.ConnectionOptions;
-import java.time.Duration;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import java.util.List;
 import io.lynse.cli.client.LynseClient;
-import picocli.CommandLine.Mixin;
-import io.lynse.cli.status.NodeSummary;
-import picocli.CommandLine.Option;
-import java.io.PrintWriter;
+import io.lynse.cli.client.TerminalText;
 import io.lynse.cli.query.ResultFormat;
 import io.lynse.cli.query.RowPrinter;
+import io.lynse.cli.status.NodeSummary;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import io.lynse.cli.client.TerminalText;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 
 /** Lists the collections of all databases. */
 @Command(
@@ -52,7 +55,9 @@ public final class CollectionsCommand implements Callable<Integer> {
         try (RowPrinter printer = format.printer(out, List.of())) {
             for (JsonNode collection : collections) {
                 printer.print(format == ResultFormat.TABLE ? tableRow(collection) : collection);
-                collection.path("unavailable_groups").forEach(g -> unavailable.add(g.asString("?")));
+                collection
+                        .path("unavailable_groups")
+                        .forEach(g -> unavailable.add(g.asString("?")));
             }
         }
         out.flush();

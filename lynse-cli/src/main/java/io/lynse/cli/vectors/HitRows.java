@@ -1,11 +1,13 @@
 package io.lynse.cli.vectors;
 
-import java.util.ArrayList;
+import io.lynse.cli.query.ResultFormat;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
-import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
-import io.lynse.cli.query.ResultFormat;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /** Converts a search response to the rows of an output format. */
 final class HitRows {

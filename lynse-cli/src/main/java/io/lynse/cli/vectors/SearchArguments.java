@@ -1,7 +1,8 @@
 package io.lynse.cli.vectors;
 
-import java.util.regex.Pattern;
 import io.lynse.cli.client.TerminalText;
+
+import java.util.regex.Pattern;
 
 /** Parses the values of {@code --id} and {@code --vector}. */
 final class SearchArguments {

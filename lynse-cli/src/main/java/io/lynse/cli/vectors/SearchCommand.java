@@ -1,33 +1,37 @@
 package io.lynse.cli.vectors;
 
-import java.util.ArrayList;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import io.lynse.cli.CommandFailedException;
-import picocli.CommandLine.Model.CommandSpec;
 import io.lynse.cli.client.ConnectionOptions;
-import java.time.Duration;
-import java.util.HashMap;
-import java.io.IOException;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
 import io.lynse.cli.client.LynseClient;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import java.io.PrintWriter;
+import io.lynse.cli.client.Target;
+import io.lynse.cli.client.TargetConverter;
 import io.lynse.cli.query.QueryText;
 import io.lynse.cli.query.ResultFormat;
 import io.lynse.cli.query.RowPrinter;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import tools.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import io.lynse.cli.client.Target;
-import io.lynse.cli.client.TargetConverter;
 
 /** Searches a collection and prints the hits. */
 @Command(
@@ -55,7 +59,8 @@ public final class SearchCommand implements Callable<Integer> {
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description = "search with the vector of this row; write a string of digits as '\"42\"'")
+            description =
+                    "search with the vector of this row; write a string of digits as '\"42\"'")
     private @Nullable String id;
 
     @Option(
