@@ -10,6 +10,8 @@ import io.lynse.cli.ingest.IngestCommand;
 import io.lynse.cli.query.QueryCommand;
 import io.lynse.cli.query.TailCommand;
 import io.lynse.cli.status.StatusCommand;
+import io.lynse.cli.transfer.ExportCommand;
+import io.lynse.cli.transfer.ImportCommand;
 import io.lynse.cli.vectors.CollectionsCommand;
 import io.lynse.cli.vectors.SearchCommand;
 import io.lynse.model.ProductVersion;
@@ -38,6 +40,8 @@ import java.util.Map;
             ServerHelpCommand.class,
             ServeHelpCommand.class,
             DemoCommand.class,
+            ImportCommand.class,
+            ExportCommand.class,
             IngestCommand.class,
             QueryCommand.class,
             TailCommand.class,

@@ -35,6 +35,11 @@ public final class HttpStatusException extends RuntimeException {
         return status == 404;
     }
 
+    /** Returns whether the request or its response exceeds a size limit. */
+    public boolean isTooLarge() {
+        return status == 413;
+    }
+
     /** Returns whether the server lacks the route. Such a 404 has an empty body. */
     public boolean isUnknownRoute() {
         return isNotFound() && !hasMessage;

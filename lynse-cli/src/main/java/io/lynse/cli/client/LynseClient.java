@@ -132,6 +132,21 @@ public final class LynseClient implements AutoCloseable {
                 .toList();
     }
 
+    /** Posts a JSON body and returns the unparsed response. */
+    public byte[] callForBytes(String path, Map<String, ?> body) {
+        return exchange(json(path, JSON.writeValueAsString(body)));
+    }
+
+    /** Posts a write. If the same request is sent again with this key, it is applied only once. */
+    public void write(String path, String contentType, byte[] body, String idempotencyKey) {
+        exchange(
+                request(path)
+                        .header("Content-Type", contentType)
+                        .header("Idempotency-Key", idempotencyKey)
+                        .POST(BodyPublishers.ofByteArray(body))
+                        .build());
+    }
+
     /** Runs an operator command and returns the coordinator's response as JSON. */
     public String runOperatorCommand(String command, Map<String, Object> body) {
         return call("/cluster/" + command, body).toString();
@@ -235,14 +250,16 @@ public final class LynseClient implements AutoCloseable {
         http.shutdownNow();
     }
 
-    private static Map<String, Object> requestBody(Target target) {
+    /** Returns a mutable request body that names the collection. */
+    public static Map<String, Object> requestBody(Target target) {
         var body = new LinkedHashMap<String, Object>();
         body.put("database_name", target.database());
         body.put("collection_name", target.collection());
         return body;
     }
 
-    private static String query(Target target, int dim) {
+    /** Returns the query parameters that every binary route requires. */
+    public static String query(Target target, int dim) {
         return "database_name="
                 + encode(target.database())
                 + "&collection_name="

@@ -19,7 +19,7 @@ import java.util.zip.GZIPInputStream;
  * Reads a log file or pipe as chunks of UTF-8. The compression and the encoding are detected from
  * the first bytes. Invalid UTF-8 passes unchanged, and the server replaces it.
  */
-final class DecodedInput implements AutoCloseable {
+public final class DecodedInput implements AutoCloseable {
 
     private static final int CHUNK_BYTES = 1 << 16;
     private static final int SIGNATURE_BYTES = 4;
@@ -53,14 +53,32 @@ final class DecodedInput implements AutoCloseable {
      * @throws IOException also if the source is an archive or has an unsupported compression
      */
     static DecodedInput open(InputStream source) throws IOException {
+        Decompressed input = decompress(source, "Extract the text and pipe it to lynse ingest -");
+        return new DecodedInput(input.bytes(), input.charset());
+    }
+
+    /**
+     * A source without its gzip layers.
+     *
+     * @param charset the encoding that the first bytes indicate, by default UTF-8
+     */
+    public record Decompressed(InputStream bytes, Charset charset) {}
+
+    /**
+     * Removes the gzip layers of a source.
+     *
+     * @param advice ends the message about an unsupported format
+     * @throws IOException also if the source is an archive or has an unsupported compression
+     */
+    public static Decompressed decompress(InputStream source, String advice) throws IOException {
         InputStream in = source;
         for (int layers = 0; layers <= GZIP_LAYERS_MAX; layers++) {
             byte[] head = readHead(in);
             in = new SequenceInputStream(new ByteArrayInputStream(head), in);
             String hex = HexFormat.of().formatHex(head);
             if (!hex.startsWith("1f8b")) {
-                rejectUnsupported(hex);
-                return new DecodedInput(in, charset(hex));
+                rejectUnsupported(hex, advice);
+                return new Decompressed(in, charset(hex));
             }
             in = new GZIPInputStream(in, CHUNK_BYTES);
         }
@@ -96,14 +114,14 @@ final class DecodedInput implements AutoCloseable {
         return Arrays.copyOf(head, length);
     }
 
-    private static void rejectUnsupported(String hex) throws IOException {
+    private static void rejectUnsupported(String hex, String advice) throws IOException {
         for (var format : UNSUPPORTED_FORMATS.entrySet()) {
             if (hex.matches(format.getKey())) {
                 throw new IOException(
                         "the input is in "
                                 + format.getValue()
-                                + " format, but only text and gzip are supported. Extract the text"
-                                + " and pipe it to lynse ingest -");
+                                + " format, but only text and gzip are supported. "
+                                + advice);
             }
         }
     }

@@ -10,16 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counts bytes and events, and shows a progress bar if standard error is a terminal. */
 final class IngestProgress {
 
-    private static final int BAR_WIDTH = 24;
-
     private final PrintWriter err;
-    private final boolean terminal;
+    private final ProgressLine display;
     private final long totalBytes;
     private final long startNanos = System.nanoTime();
     private final AtomicLong readBytes = new AtomicLong();
     private long accepted;
     private long failed;
-    private int shownChars;
 
     /**
      * Creates the counters.
@@ -28,7 +25,7 @@ final class IngestProgress {
      */
     IngestProgress(PrintWriter err, boolean terminal, long totalBytes) {
         this.err = err;
-        this.terminal = terminal;
+        this.display = new ProgressLine(err, terminal);
         this.totalBytes = totalBytes;
     }
 
@@ -47,11 +44,7 @@ final class IngestProgress {
     void add(long acceptedEvents, long failedLines) {
         accepted += acceptedEvents;
         failed += failedLines;
-        if (!terminal) return;
-        String line = line(readBytes.get(), totalBytes, accepted, seconds());
-        err.print("\r" + line + " ".repeat(Math.max(0, shownChars - line.length())));
-        err.flush();
-        shownChars = line.length();
+        display.show(line(readBytes.get(), totalBytes, accepted, seconds()));
     }
 
     long failedLines() {
@@ -66,10 +59,7 @@ final class IngestProgress {
 
     /** Removes the bar, so that other output starts on an empty line. */
     void clear() {
-        if (shownChars == 0) return;
-        err.print("\r" + " ".repeat(shownChars) + "\r");
-        err.flush();
-        shownChars = 0;
+        display.clear();
     }
 
     String summary() {
@@ -89,16 +79,7 @@ final class IngestProgress {
                         readBytes / 1e6,
                         events,
                         events / Math.max(seconds, 0.001));
-        if (totalBytes == 0) return counts;
-        int percent = (int) Math.min(100, 100 * readBytes / totalBytes); // a file can grow
-        int filled = BAR_WIDTH * percent / 100;
-        return "["
-                + "#".repeat(filled)
-                + "-".repeat(BAR_WIDTH - filled)
-                + "] "
-                + percent
-                + "%  "
-                + counts;
+        return ProgressLine.bar(readBytes, totalBytes) + counts;
     }
 
     private double seconds() {

@@ -1,0 +1,203 @@
+package io.lynse.cli.csv;
+
+import static io.lynse.cli.rowfile.RowFileException.quote;
+
+import io.lynse.cli.csv.ColumnProfile.Example;
+import io.lynse.cli.csv.CsvRecords.Line;
+import io.lynse.cli.rowfile.RowFileException;
+import io.lynse.cli.rowfile.TextFile;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads all rows of a CSV file once, to check their shape and to determine the column types. */
+final class CsvTable {
+
+    private static final Pattern TOTAL =
+            Pattern.compile("(?i)(grand )?(totals?|sum|summe|gesamt):?");
+
+    private final TextFile text;
+    private final CsvOptions options;
+    private final CsvHeader header;
+    private final CsvColumns roles;
+    private final List<ColumnProfile> profiles;
+    private final Set<Integer> textColumns = new HashSet<>();
+    private final Set<Integer> imported = new HashSet<>();
+    private final int width;
+
+    private CsvTable(TextFile text, CsvOptions options, CsvHeader header, CsvColumns roles) {
+        this.text = text;
+        this.options = options;
+        this.header = header;
+        this.roles = roles;
+        this.profiles = Stream.generate(ColumnProfile::new).limit(header.cells().size()).toList();
+        options.textColumns()
+                .forEach(name -> textColumns.addAll(CsvColumns.named(header.cells(), name)));
+        imported.addAll(roles.vector());
+        imported.addAll(roles.fields());
+        if (roles.id() >= 0) imported.add(roles.id());
+        this.width = imported.stream().mapToInt(column -> column + 1).max().orElse(0);
+    }
+
+    static CsvSource analyze(TextFile text, CsvOptions options, boolean withVectors)
+            throws IOException {
+        CsvHeader header = CsvHeader.find(text, options, withVectors);
+        CsvColumns roles;
+        try {
+            roles = CsvColumns.of(header.cells(), options, withVectors);
+        } catch (IllegalArgumentException invalid) {
+            throw text.error(Math.max(1, header.line()), String.valueOf(invalid.getMessage()));
+        }
+        var table = new CsvTable(text, options, header, roles);
+        try (var records = new CsvRecords(text, header.delimiter(), header.firstDataLine())) {
+            Line last = null;
+            for (Line row = records.next(); row != null; row = records.next()) {
+                table.add(row);
+                last = row;
+            }
+            if (last != null) table.rejectTotalRow(last);
+        }
+        return table.source();
+    }
+
+    private void add(Line row) throws RowFileException {
+        if (row.cells().size() < width) {
+            throw text.error(
+                    row.number(),
+                    "the row %s has %d of %d cells. Add the missing cells, or remove the row."
+                            .formatted(
+                                    quote(
+                                            String.join(
+                                                    String.valueOf(header.delimiter()),
+                                                    row.cells())),
+                                    row.cells().size(),
+                                    width));
+        }
+        int wholeVector = roles.vector().size() == 1 ? roles.vector().getFirst() : -1;
+        for (int column = 0; column < row.cells().size(); column++) {
+            String cell = row.cells().get(column);
+            if (!imported.contains(column)) {
+                if (!isSkippable(column, CellText.trim(cell))) throw headerless(row, column);
+            } else if (column != wholeVector) {
+                profiles.get(column).add(row.number(), cell);
+            }
+        }
+    }
+
+    // pandas and R write row numbers into a first column without a name.
+    private boolean isSkippable(int column, String cell) {
+        return cell.isEmpty()
+                || roles.ignored().contains(column)
+                || (column == 0 && roles.id() >= 0 && ColumnProfile.isIntegerId(cell));
+    }
+
+    private RowFileException headerless(Line row, int column) {
+        String advice =
+                column < header.cells().size()
+                        ? "Name the column, or pass --ignore-column '#%1$d' or --id-column '#%1$d'."
+                                .formatted(column + 1)
+                        : "Put double quotes around each cell that contains the delimiter.";
+        return text.error(
+                row.number(),
+                "%s is in column %d, which has no header. %s"
+                        .formatted(quote(row.cells().get(column)), column + 1, advice));
+    }
+
+    private CsvSource source() throws RowFileException {
+        List<Integer> components = roles.vector().size() > 1 ? roles.vector() : List.of();
+        Stream<Integer> numericFields =
+                roles.fields().stream().filter(column -> type(column) == CellType.NUMBER);
+        var marks =
+                DecimalMarks.of(
+                        text,
+                        header.delimiter(),
+                        Stream.concat(components.stream(), numericFields)
+                                .map(profiles::get)
+                                .toList());
+        var vector = new ArrayList<CsvColumn>();
+        for (int column : roles.vector()) {
+            vector.add(
+                    column(column, components.isEmpty() ? CellType.TEXT : CellType.NUMBER, marks));
+        }
+        var fields = new ArrayList<CsvColumn>();
+        for (int column : roles.fields()) {
+            rejectStrayCell(column);
+            fields.add(column(column, type(column), marks));
+        }
+        CsvColumn id =
+                roles.id() < 0
+                        ? null
+                        : new CsvColumn(roles.id(), name(roles.id()), idType(), DecimalMark.POINT);
+        return new CsvSource(text, header, id, vector, fields);
+    }
+
+    // One mistyped number would turn its column into text, and numeric filters would match no row.
+    private void rejectStrayCell(int column) throws RowFileException {
+        Example stray = profiles.get(column).strayAmongNumbers();
+        if (stray == null || hasChosenType(column)) return;
+        throw text.error(
+                stray.line(),
+                ("%s is not a number, but most cells of its column are. Correct the cell, or pass"
+                                + " --text-column '%s'.")
+                        .formatted(quote(stray.cell()), name(column)));
+    }
+
+    // A spreadsheet's sums of the component columns would be a valid vector.
+    private void rejectTotalRow(Line last) throws RowFileException {
+        if (roles.vector().size() < 2 || roles.id() < 0 || hasChosenType(roles.id())) return;
+        String id = CellText.trim(last.cells().get(roles.id()));
+        if (!TOTAL.matcher(id).matches()) return;
+        throw text.error(
+                last.number(),
+                ("the last row has the id %s, and may be a row of totals. Remove it, or pass"
+                                + " --text-column '%s' to import it.")
+                        .formatted(quote(id), name(roles.id())));
+    }
+
+    private boolean hasChosenType(int column) {
+        return textColumns.contains(column) || header.cells().get(column).type() != null;
+    }
+
+    private CsvColumn column(int index, CellType type, DecimalMarks marks) throws RowFileException {
+        DecimalMark mark = options.decimal();
+        if (mark == null) {
+            mark =
+                    type == CellType.NUMBER
+                            ? marks.resolve(name(index), profiles.get(index))
+                            : DecimalMark.POINT;
+        }
+        return new CsvColumn(index, name(index), type, mark);
+    }
+
+    private String name(int column) {
+        HeaderCell cell = header.cells().get(column);
+        return cell.isUnnamed() ? "#" + (column + 1) : cell.name();
+    }
+
+    private CellType type(int column) {
+        if (textColumns.contains(column)) return CellType.TEXT;
+        CellType declared = header.cells().get(column).type();
+        return declared != null ? declared : profiles.get(column).type();
+    }
+
+    private CellType idType() throws RowFileException {
+        int column = roles.id();
+        if (hasChosenType(column)) return type(column);
+        Example other = profiles.get(column).firstNonInteger();
+        if (other == null) return CellType.NUMBER;
+        if (type(column) != CellType.NUMBER || other.cell().chars().allMatch(Character::isDigit)) {
+            return CellType.TEXT;
+        }
+        // A spreadsheet turns 12345678901234 into 1.23457E+13, and pandas turns 7 into 7.0.
+        throw text.error(
+                other.line(),
+                ("the id %s is not a plain non-negative integer, but the column is numeric. Correct"
+                                + " the id, or keep all ids as text with --text-column '%s'.")
+                        .formatted(quote(other.cell()), name(column)));
+    }
+}

@@ -1,0 +1,247 @@
+package io.lynse.tests.inprocess;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.lynse.cli.transfer.ExportCommand;
+import io.lynse.cli.transfer.ImportCommand;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Runs the import and export commands against a standalone node. */
+class ImportExportIT {
+
+    /** The lines are in the exported spelling, so that an export must reproduce the text. */
+    private static final String ROWS =
+            """
+            {"id":7,"vector":[0.1,-0.0],"fields":{"id":"=1+1","n":-5,"x":1.0}}
+            {"id":9223372036854775807,"vector":[3.4028235E38,1.4E-45],"fields":{}}
+            {"id":"007","vector":[7.038531E-26,2.0],"fields":{"n":18446744073709551615,"x":null}}
+            {"id":"7","vector":[1.0,2.0],"fields":{"n":3,"x":{"a":["é\\r\\n",-0.0]}}}
+            {"id":1,"vector":[1.0,2.0],"fields":{"x":""}}
+            """;
+
+    @TempDir static Path data;
+    private static Server node;
+
+    @TempDir Path directory;
+
+    @BeforeAll
+    static void start() {
+        node = Server.node(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.jsonl.gz,''", "b.csv,''", "c.npy,c.csv", "d.npy.gz,d.jsonl"})
+    void anImportReproducesAnExport(String name, String companion) throws IOException {
+        String option =
+                companion.isEmpty()
+                        ? "--retry-secs=60"
+                        : "--companion=" + directory.resolve(companion);
+        importText("source/" + name, ROWS, "--batch-rows=2");
+        run(
+                new ExportCommand(),
+                "source/" + name,
+                directory.resolve(name),
+                option,
+                "--batch-rows=2");
+        run(new ImportCommand(), "copy/" + name, directory.resolve(name), option);
+
+        assertThat(exported("copy/" + name)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void exportsOnlyLiveRowsThatMatchTheFilter() throws IOException {
+        importText("d/filter", "id,vector,n\n1,[1],1\n2,[2],2\n3,[3],3\n");
+        node.api()
+                .call(
+                        "/delete",
+                        Map.of(
+                                "database_name",
+                                "d",
+                                "collection_name",
+                                "filter",
+                                "ids",
+                                List.of(3)));
+
+        assertThat(exported("d/filter", "--where=n > 1"))
+                .isEqualTo("{\"id\":2,\"vector\":[2.0],\"fields\":{\"n\":2}}\n");
+    }
+
+    @Test
+    void anInvalidLastRowPreventsAllWrites() throws IOException {
+        assertThatThrownBy(
+                        () ->
+                                importText(
+                                        "d/invalid",
+                                        "id,vector\n1,[1]\n2,[2]\n3,[x]\n",
+                                        "--batch-rows=1"))
+                .hasMessageContaining("line 4");
+        assertThatThrownBy(() -> exported("d/invalid")).hasMessageContaining("does not exist");
+    }
+
+    @Test
+    void checksRowsAgainstTheCollection() throws IOException {
+        importText("d/half", "id,vector\n1,[1]\n", "--dtype=float16");
+
+        assertThatThrownBy(() -> importText("d/half", "id,vector\n2,[1 2]\n"))
+                .hasMessageContaining("dimension 1");
+        assertThatThrownBy(() -> importText("d/half", "id,vector\n2,[70000]\n"))
+                .hasMessageContainingAll("line 2", "float16");
+    }
+
+    @Test
+    void rowsWithoutIdsReplaceNoRow() throws IOException {
+        importText("d/generated", "id,vector\n5,[1]\n");
+        importText("d/generated", "vector\n[2]\n[3]\n", "--batch-rows=1");
+
+        assertThat(
+                        exported("d/generated")
+                                .lines()
+                                .map(line -> line.substring(0, line.indexOf(','))))
+                .containsExactly("{\"id\":5", "{\"id\":6", "{\"id\":7");
+    }
+
+    @Test
+    void aRetryAfterALostResponseWritesNoRowTwice() throws IOException {
+        Set<String> keys = new HashSet<>();
+        try (var proxy =
+                new FailingProxy(
+                        exchange -> {
+                            String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+                            return key != null && keys.add(key);
+                        })) {
+            importText("d/retry", "vector\n[1]\n[2]\n", "--batch-rows=1", proxy.option());
+        }
+        assertThat(keys).hasSize(2);
+        assertThat(exported("d/retry").lines()).hasSize(2);
+    }
+
+    @Test
+    void aFailedExportKeepsTheExistingFile() throws IOException {
+        importText("d/failed", "id,vector\n1,[1]\n");
+        Path file =
+                Files.writeString(
+                        Files.createDirectory(directory.resolve("out")).resolve("rows.csv"), "old");
+        try (var proxy =
+                new FailingProxy(
+                        exchange -> exchange.getRequestURI().getPath().equals("/query_vectors"))) {
+            assertThatThrownBy(
+                            () ->
+                                    run(
+                                            new ExportCommand(),
+                                            "d/failed",
+                                            file,
+                                            "--retry-secs=0",
+                                            proxy.option()))
+                    .hasMessageContaining("504");
+        }
+        assertThat(file).hasContent("old");
+        assertThat(directory.resolve("out").toFile().list()).containsExactly("rows.csv");
+    }
+
+    private void importText(String target, String text, String... options) throws IOException {
+        run(
+                new ImportCommand(),
+                target,
+                Files.writeString(directory.resolve("input"), text),
+                options);
+    }
+
+    private String exported(String target, String... options) throws IOException {
+        Path file = directory.resolve("exported.jsonl");
+        run(new ExportCommand(), target, file, options);
+        return Files.readString(file);
+    }
+
+    private static void run(Runnable command, String target, Path file, String... options) {
+        var words = new ArrayList<>(List.of(target, file.toString(), "--url=" + node.api().base()));
+        words.addAll(List.of(options));
+        new CommandLine(command)
+                .setOut(new PrintWriter(Writer.nullWriter()))
+                .setErr(new PrintWriter(Writer.nullWriter()))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOverwrittenOptionsAllowed(true)
+                .parseArgs(words.toArray(String[]::new));
+        command.run();
+    }
+
+    /** Forwards every request to the node, and replaces the status of selected ones with 504. */
+    private static final class FailingProxy implements AutoCloseable {
+
+        private final HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        private final HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+        FailingProxy(Predicate<HttpExchange> fails) throws IOException {
+            server.createContext(
+                    "/",
+                    exchange -> {
+                        try (exchange) {
+                            HttpResponse<byte[]> response = forward(exchange);
+                            exchange.sendResponseHeaders(
+                                    fails.test(exchange) ? 504 : response.statusCode(), 0);
+                            exchange.getResponseBody().write(response.body());
+                        }
+                    });
+            server.start();
+        }
+
+        String option() {
+            return "--url=http://127.0.0.1:" + server.getAddress().getPort();
+        }
+
+        private HttpResponse<byte[]> forward(HttpExchange exchange) throws IOException {
+            var request =
+                    HttpRequest.newBuilder(URI.create(node.api().base() + exchange.getRequestURI()))
+                            .POST(
+                                    HttpRequest.BodyPublishers.ofByteArray(
+                                            exchange.getRequestBody().readAllBytes()));
+            for (String name : List.of("Content-Type", "Idempotency-Key")) {
+                String value = exchange.getRequestHeaders().getFirst(name);
+                if (value != null) request.header(name, value);
+            }
+            return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()).join();
+        }
+
+        @Override
+        public void close() {
+            server.stop(0);
+            http.shutdownNow();
+        }
+    }
+}
