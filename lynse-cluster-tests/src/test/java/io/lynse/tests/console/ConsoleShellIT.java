@@ -2,6 +2,11 @@ package io.lynse.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import io.lynse.testkit.http.Api;
+import io.lynse.testkit.http.ApiResponse;
 import io.lynse.testkit.process.FreePorts;
 import io.lynse.tests.inprocess.Server;
 
@@ -12,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +28,7 @@ import java.util.Objects;
 class ConsoleShellIT {
 
     private static final String KEY = "correct-key";
+    private static final String PREFIX = "/lynse";
     private static final String KEY_FIELD = "dialog input[name=key]";
     private static final String CURRENT_PAGE = "#top nav [aria-current=page]";
     private static final long FIRST_LOAD_BYTES_MAX = 400_000;
@@ -90,6 +98,26 @@ class ConsoleShellIT {
     }
 
     @Test
+    void theConsoleWorksUnderThePathPrefixOfAProxy() throws IOException {
+        Api server = ConsoleServer.api();
+        server.callWithRetry("/create_database", Map.of("database_name", "shell"));
+        server.callWithRetry(
+                "/required_collection",
+                Map.of("database_name", "shell", "collection_name", "proxied", "dim", 2));
+        var proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        proxy.createContext(PREFIX + "/", exchange -> forwardGet(exchange, server));
+        proxy.start();
+        try {
+            String base = Api.at(proxy.getAddress().getPort()).base() + PREFIX;
+            browser.driver().get(base + "/console#/vectors");
+            browser.waitForText("main", "proxied");
+            assertThat(browser.url()).isEqualTo(base + "/console/#/vectors");
+        } finally {
+            proxy.stop(0);
+        }
+    }
+
+    @Test
     void theBrowserRefusesMarkupFromStrings() {
         browser.open("").waitForText(CURRENT_PAGE, "Cluster");
 
@@ -123,6 +151,20 @@ class ConsoleShellIT {
                                 return [...new Set(urls.map(url => new URL(url).origin))].join();
                                 """))
                 .isEqualTo(ConsoleServer.api().base());
+    }
+
+    private static void forwardGet(HttpExchange exchange, Api server) throws IOException {
+        try (exchange) {
+            String path = exchange.getRequestURI().toString().substring(PREFIX.length());
+            ApiResponse response = server.get(path);
+            for (String name : List.of("Content-Type", "Location")) {
+                response.headers()
+                        .firstValue(name)
+                        .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
+            }
+            exchange.sendResponseHeaders(response.status(), 0);
+            exchange.getResponseBody().write(response.body());
+        }
     }
 
     /** Sums a property of the Resource Timing API over the page and its files. */
