@@ -151,6 +151,7 @@ final class Borders {
                                 .onlyDependOnClassesThat(
                                         resideInAnyPackage(
                                                 "java..",
+                                                "javax.net.ssl..",
                                                 "jdk.incubator.vector..",
                                                 "picocli..",
                                                 "tools.jackson..",
