@@ -4,6 +4,8 @@ import static io.lynse.cli.rowfile.RowFileException.quote;
 
 import io.lynse.model.CollectionSpec;
 
+import tools.jackson.core.io.NumberInput;
+
 import java.util.regex.Pattern;
 
 /**
@@ -12,8 +14,6 @@ import java.util.regex.Pattern;
  */
 public final class VectorText {
 
-    private static final Pattern SEMICOLON = Pattern.compile(";");
-    private static final Pattern COMMA = Pattern.compile(",");
     private static final Pattern SPACES = Pattern.compile("\\s++");
     private static final Pattern COMMA_AND_SPACES = Pattern.compile(",?\\s++");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("[0-9],[0-9]");
@@ -40,7 +40,7 @@ public final class VectorText {
             throw new IllegalArgumentException(
                     "the vector is empty. Fill it in, or remove the row.");
         }
-        String[] parts = separator(list).split(list, CollectionSpec.DIMENSION_MAX + 1);
+        String[] parts = split(list, CollectionSpec.DIMENSION_MAX + 1);
         if (parts.length > CollectionSpec.DIMENSION_MAX) throw tooLong();
         float[] vector = new float[parts.length];
         for (int i = 0; i < parts.length; i++) {
@@ -54,9 +54,7 @@ public final class VectorText {
         String number = text.replace('−', '-');
         float value;
         try {
-            // Java would also accept hexadecimal numbers, NaN, and suffixes such as f.
-            boolean decimal = number.chars().allMatch(VectorText::isNumberChar);
-            value = decimal ? Float.parseFloat(number) : Float.NaN;
+            value = isDecimal(number) ? NumberInput.parseFloat(number, true) : Float.NaN;
         } catch (NumberFormatException malformed) {
             value = Float.NaN;
         }
@@ -71,17 +69,22 @@ public final class VectorText {
                 "the vector exceeds the limit of " + CollectionSpec.DIMENSION_MAX + " components.");
     }
 
-    private static boolean isNumberChar(int c) {
-        return (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E';
+    // The parser would also accept hexadecimal numbers, NaN, and suffixes such as f.
+    private static boolean isDecimal(String number) {
+        for (int i = 0; i < number.length(); i++) {
+            char c = number.charAt(i);
+            if ((c < '0' || c > '9') && ".-+eE".indexOf(c) < 0) return false;
+        }
+        return true;
     }
 
-    private static Pattern separator(String list) {
-        if (list.indexOf(';') >= 0) return SEMICOLON;
-        if (list.indexOf(',') < 0) return SPACES;
+    private static String[] split(String list, int partsMax) {
+        if (list.indexOf(';') >= 0) return list.split(";", partsMax);
+        if (list.indexOf(',') < 0) return SPACES.split(list, partsMax);
         boolean decimalCommas =
                 list.indexOf('.') < 0
                         && SPACES.matcher(list).find()
                         && DECIMAL_COMMA.matcher(list).find();
-        return decimalCommas ? COMMA_AND_SPACES : COMMA;
+        return decimalCommas ? COMMA_AND_SPACES.split(list, partsMax) : list.split(",", partsMax);
     }
 }

@@ -154,6 +154,7 @@ final class Borders {
                                                 "javax.net.ssl..",
                                                 "jdk.incubator.vector..",
                                                 "picocli..",
+                                                "de.siegmar.fastcsv..",
                                                 "tools.jackson..",
                                                 "com.fasterxml.jackson.annotation..",
                                                 "org.jspecify..",
