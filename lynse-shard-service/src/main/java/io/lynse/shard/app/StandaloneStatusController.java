@@ -7,6 +7,7 @@ import io.lynse.http.shards.StreamDistribution;
 import io.lynse.http.shards.UploadSummary;
 import io.lynse.model.cluster.UploadReport;
 import io.lynse.objectstore.layout.BucketLayout;
+import io.lynse.shard.host.ProcessLoad;
 import io.lynse.shard.restore.StandaloneRestore;
 import io.lynse.shard.upload.CheckpointUploader;
 
@@ -71,6 +72,10 @@ final class StandaloneStatusController {
         node.put("leader", true);
         node.put("primaries", 1);
         node.put("replicas", 0);
+        ProcessLoad load = serving ? ProcessLoad.measure() : new ProcessLoad(0, 0);
+        node.put("cpu_load", load.cpu());
+        node.put("heap_used_bytes", load.heapUsedBytes());
+        node.put("disk_free_bytes", serving ? engine.health().disk().freeBytes() : 0L);
         return node;
     }
 }

@@ -1,7 +1,5 @@
 package io.lynse.shard.host;
 
-import com.sun.management.OperatingSystemMXBean;
-
 import io.lynse.http.auth.ApiKeys;
 import io.lynse.http.tls.Tls;
 import io.lynse.memory.RequestMemory;
@@ -24,7 +22,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -333,7 +330,7 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
     }
 
     private HostDescription describe() {
-        Runtime runtime = Runtime.getRuntime();
+        ProcessLoad load = ProcessLoad.measure();
         return new HostDescription(
                 settings.name(),
                 nodeId(),
@@ -346,16 +343,8 @@ public final class ReplicaHost implements MeterBinder, AutoCloseable {
                 stopping,
                 members.running().stream().map(OpenMember::name).toList(),
                 directory.path().toFile().getUsableSpace(),
-                runtime.totalMemory() - runtime.freeMemory(),
-                cpuLoad());
-    }
-
-    private static double cpuLoad() {
-        double load =
-                ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                        ? system.getProcessCpuLoad()
-                        : 0;
-        return load > 0 ? load : 0; // negative or NaN if unknown
+                load.heapUsedBytes(),
+                load.cpu());
     }
 
     /** Stops the listener and closes all members. Call {@link #drain} first for a handover. */

@@ -1,4 +1,4 @@
-// The table of nodes. Only equal nodes report their load and can be drained.
+// The table of nodes. A coordinator does not report the load of its shard nodes, and only equal nodes can be drained.
 import { html, nothing } from '../../vendor/lit-html.js';
 import { formatBytes } from '../../lib/format.js';
 import { badge } from '../../lib/states.js';
@@ -16,15 +16,25 @@ const COMMON_COLUMNS = [
 ];
 
 /** @type {Column[]} */
-const EQUAL_NODE_COLUMNS = [
+const PLACEMENT_COLUMNS = [
   { title: 'Address', cell: (node) => (node.zone ? `${node.address} (${node.zone})` : node.address) },
   { title: 'Roles', cell: (node) => node.roles.join(', ') },
   { title: 'Primaries', number: true, cell: (node) => node.primaries },
   { title: 'Replicas', number: true, cell: (node) => node.replicas },
+];
+
+/** @type {Column[]} */
+const LOAD_COLUMNS = [
   { title: 'CPU', number: true, cell: ({ cpuLoad }) => (cpuLoad === null ? '–' : `${Math.round(cpuLoad * 100)}%`) },
   { title: 'Heap', number: true, cell: (node) => formatBytes(node.heapBytes) },
   { title: 'Disk free', number: true, cell: (node) => formatBytes(node.diskFreeBytes) },
 ];
+
+const COLUMNS = {
+  standalone: [...COMMON_COLUMNS, ...LOAD_COLUMNS],
+  coordinator: COMMON_COLUMNS,
+  equal: [...COMMON_COLUMNS, ...PLACEMENT_COLUMNS, ...LOAD_COLUMNS],
+};
 
 /**
  * @param {Cluster} cluster
@@ -32,7 +42,7 @@ const EQUAL_NODE_COLUMNS = [
  */
 export function nodeTable({ layout, nodes }, perform) {
   const equal = layout === 'equal';
-  const columns = equal ? [...COMMON_COLUMNS, ...EQUAL_NODE_COLUMNS] : COMMON_COLUMNS;
+  const columns = COLUMNS[layout];
   /** @param {ClusterNode} node */
   const row = (node) => html`
     <tr data-node=${node.id}>

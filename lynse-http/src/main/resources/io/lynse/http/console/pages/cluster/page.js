@@ -51,7 +51,8 @@ export function mount(root, { signal }) {
   function draw() {
     if (signal.aborted) return;
     if (cluster.value) render(content(cluster.value), root);
-    else render(cluster.error ? errorState(cluster.error, refreshAll) : loadingState(), root);
+    else if (!cluster.error) render(loadingState(), root);
+    else render(html`${errorState(cluster.error, refreshAll)}${problemList(health.value?.problems ?? [])}`, root);
   }
 
   /** @param {Snapshot} snapshot */
