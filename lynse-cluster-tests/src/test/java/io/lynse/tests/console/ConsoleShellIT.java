@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +105,8 @@ class ConsoleShellIT {
         server.callWithRetry(
                 "/required_collection",
                 Map.of("database_name", "shell", "collection_name", "proxied", "dim", 2));
-        var proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var proxy =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext(PREFIX + "/", exchange -> forwardGet(exchange, server));
         proxy.start();
         try {
