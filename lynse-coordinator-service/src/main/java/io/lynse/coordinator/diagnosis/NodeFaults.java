@@ -171,17 +171,18 @@ final class NodeFaults {
             if (survivors.stream().anyMatch(SeenMember::inSync)) {
                 return new Remedy(" An in-sync replica is promoted automatically", null);
             }
-            return survivors.isEmpty()
-                    ? new Remedy(
-                            " If every member of a group is permanently lost, start an empty node"
-                                + " at a member's address, and restore the group from the object"
-                                + " store",
-                            "lynse cluster restore-group " + group.id())
-                    : new Remedy(
-                            prefix
-                                    + "force-promote a replica that is not in sync, which can lose"
-                                    + " acknowledged writes",
-                            Phrases.command("force-promote", survivors.getFirst()));
+            if (!survivors.isEmpty()) {
+                return new Remedy(
+                        prefix
+                                + "force-promote a replica that is not in sync, which can lose"
+                                + " acknowledged writes",
+                        Phrases.command("force-promote", survivors.getFirst()));
+            }
+            if (seen.imageUploads() == null) return new Remedy("", null);
+            return new Remedy(
+                    " If every member of a group is permanently lost, start the members with empty"
+                            + " data directories, and restore the group from the object store",
+                    "lynse cluster restore-group " + group.id());
         }
         List<SeenMember> members = membersOn(List.of(node));
         if (seen.hasEqualNodes()) {
@@ -216,8 +217,8 @@ final class NodeFaults {
                     case GRPC_UNREACHABLE -> "Open the node's gRPC port, and check its log";
                     case OTHER_NODE ->
                             "Restore the node's original data directory. If it is lost, keep the"
-                                    + " empty node running: it is rebuilt while its group has a"
-                                    + " primary";
+                                + " empty node running, and the group's primary rebuilds it. If all"
+                                + " members have lost their data, run lynse cluster restore-group";
                     case COPIED_NODE ->
                             "Restart the copy with --adopt-copy. If the member has moved to this"
                                     + " address, run lynse cluster move instead";

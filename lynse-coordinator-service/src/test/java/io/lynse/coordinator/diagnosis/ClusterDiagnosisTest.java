@@ -223,6 +223,21 @@ class ClusterDiagnosisTest {
     }
 
     @Test
+    void aRestoreIsNotSuggestedWithoutAnObjectStore() {
+        ObservedCluster lost =
+                shardNodes()
+                        .owners("m")
+                        .dead("a")
+                        .dead("b")
+                        .dead("c")
+                        .noPrimary(ProblemCode.PRIMARY_UNAVAILABLE);
+
+        assertThat(ClusterDiagnosis.of(lost.build()).problems().getFirst().command()).isNull();
+        assertThat(ClusterDiagnosis.of(lost.withStore().build()).problems().getFirst().command())
+                .isEqualTo("lynse cluster restore-group g1");
+    }
+
+    @Test
     void aLostQuorumNamesTheOwnersToStartAndSuggestsNoCommand() {
         List<HealthProblem> problems =
                 ClusterDiagnosis.of(equalNodes().dead("b").dead("c").build()).problems();

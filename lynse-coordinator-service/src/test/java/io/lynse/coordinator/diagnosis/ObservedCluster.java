@@ -39,6 +39,7 @@ final class ObservedCluster {
     private final Set<String> unreachable = new HashSet<>();
     private List<String> owners = NODES;
     private @Nullable Problem primaryProblem;
+    private @Nullable UploadReport imageUploads;
     private int minimum = 1;
     private String uploadError = "";
 
@@ -104,6 +105,11 @@ final class ObservedCluster {
         return this;
     }
 
+    ObservedCluster withStore() {
+        imageUploads = UploadReport.inactive("s3://b");
+        return this;
+    }
+
     ObservedCluster uploadError(String error) {
         uploadError = error;
         return this;
@@ -117,7 +123,7 @@ final class ObservedCluster {
                 groups.stream().map(this::group).toList(),
                 owners.stream().map(this::owner).toList(),
                 List.of(),
-                null,
+                imageUploads,
                 null);
     }
 
