@@ -94,8 +94,8 @@ export class TimeChart {
       const stroke = color(`--series-${(i % SERIES_COLORS) + 1}`);
       const shape = bars
         ? { fill: stroke, width: 0, points: { show: false }, paths: uPlot.paths.bars?.({ align: 1, size: [0.9] }) }
-        : { width: 1.5 };
-      return { label, stroke, value: (_, value) => format(value), ...shape };
+        : { width: 1.5, points: { size: 3, fill: stroke } };
+      return { label, stroke, value: (_, value, __, index) => (index === null ? '' : format(value)), ...shape };
     });
     this.#plot?.destroy();
     this.#plot = new uPlot(

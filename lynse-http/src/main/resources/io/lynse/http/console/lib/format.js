@@ -2,7 +2,7 @@
 const MISSING = '–';
 const WHOLE = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 const SHORT = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 });
-const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'];
+const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
 /**
  * @param {number | bigint | null | undefined} value
@@ -22,13 +22,13 @@ export function formatShort(value) {
 
 /**
  * @param {number | bigint | null | undefined} bytes
- * @returns {string} such as 7.68 MB
+ * @returns {string} such as 7.32 MiB
  */
 export function formatBytes(bytes) {
   if (bytes === null || bytes === undefined) return MISSING;
   let value = Number(bytes);
   let unit = 0;
-  for (; value >= 999.5 && unit < BYTE_UNITS.length - 1; unit++) value /= 1000;
+  for (; value >= 999.5 && unit < BYTE_UNITS.length - 1; unit++) value /= 1024;
   return `${Number(value.toPrecision(3))} ${BYTE_UNITS[unit]}`;
 }
 

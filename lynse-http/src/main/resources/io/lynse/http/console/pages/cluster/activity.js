@@ -54,7 +54,9 @@ export class ActivityCharts {
   #update(activity) {
     this.#shown = activity;
     const end = activity.samples.at(-1)?.time ?? Date.now() / 1000;
-    const start = end - CHART_MINUTES * 60;
+    // A process that started recently fills the chart with the samples that it has.
+    const oldest = Math.min(activity.samples[0]?.time ?? end, end - 60);
+    const start = Math.max(oldest, end - CHART_MINUTES * 60);
     const samples = activity.samples.filter(({ time }) => time >= start);
     for (const { series, chart } of this.#charts) {
       chart.update({

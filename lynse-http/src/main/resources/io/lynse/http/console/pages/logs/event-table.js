@@ -7,6 +7,8 @@ import { cellText, fieldText, isFilterable, severity } from './rows.js';
 
 /** The browser lays out all text of a cell, including the part that it clips. */
 const SUMMARY_CHARS_MAX = 300;
+const MESSAGE_FIELDS = ['message', 'msg'];
+const FIELDS_NOT_SUMMARIZED = new Set(['_time', '_raw', '_source', '_sourcetype', 'index', 'timestamp', '@timestamp']);
 
 /**
  * A table of events, each of which expands to all its fields. Every event is a `tbody` that is rendered once, so that
@@ -80,9 +82,20 @@ export class EventTable {
   }
 }
 
-/** @param {Row} row */
+/**
+ * Returns an event's line. A JSON event shows its message first and then its fields, because the start of its raw line
+ * is usually a timestamp.
+ * @param {Row} row
+ */
 function summary(row) {
-  const others = () => Object.keys(row).filter((name) => name !== '_time' && name !== 'index');
-  const text = fieldText(row, '_raw') || others().map((name) => `${name}=${fieldText(row, name)}`).join(' ');
-  return text.slice(0, SUMMARY_CHARS_MAX);
+  const raw = fieldText(row, '_raw');
+  if (raw !== '' && !raw.startsWith('{')) return raw.slice(0, SUMMARY_CHARS_MAX);
+  const messageField = MESSAGE_FIELDS.find((name) => name in row);
+  const message = messageField ? fieldText(row, messageField).slice(0, SUMMARY_CHARS_MAX) : '';
+  const fields = Object.keys(row)
+    .filter((name) => name !== messageField && !FIELDS_NOT_SUMMARIZED.has(name))
+    .map((name) => `${name}=${fieldText(row, name)}`)
+    .join(' ')
+    .slice(0, SUMMARY_CHARS_MAX - message.length);
+  return message === '' ? fields || raw.slice(0, SUMMARY_CHARS_MAX) : html`${message} <span class="muted">${fields}</span>`;
 }
