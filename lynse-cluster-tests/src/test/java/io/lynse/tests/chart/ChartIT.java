@@ -76,6 +76,7 @@ class ChartIT {
                     "LYNSE_STORAGE_OBJECT_STORE_DIR",
                     "LYNSE_TLS_CERTIFICATE",
                     "LYNSE_TLS_PRIVATE_KEY",
+                    "LYNSE_TLS_REQUIRE_NODE_CERTIFICATES",
                     "LYNSE_TLS_AUTHORITY");
 
     @TempDir private Path directory;

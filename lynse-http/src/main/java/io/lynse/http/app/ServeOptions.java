@@ -128,6 +128,13 @@ public final class ServeOptions {
     private @Nullable Path tlsAuthority;
 
     @Option(
+            names = "--tls-require-node-certificates",
+            description =
+                    "require other nodes to present a certificate that --tls-authority signed")
+    @Env("LYNSE_TLS_REQUIRE_NODE_CERTIFICATES")
+    private boolean tlsRequireNodeCertificates;
+
+    @Option(
             names = "--config",
             paramLabel = "FILE",
             description = "settings file: JSON if the name ends in .json, otherwise INI")
@@ -322,7 +329,12 @@ public final class ServeOptions {
      */
     public Tls tls() {
         try {
-            return Tls.of(new TlsSettings(tlsCertificate, tlsPrivateKey, tlsAuthority));
+            return Tls.of(
+                    new TlsSettings(
+                            tlsCertificate,
+                            tlsPrivateKey,
+                            tlsAuthority,
+                            tlsRequireNodeCertificates));
         } catch (IllegalArgumentException invalid) {
             throw new SettingsException(String.valueOf(invalid.getMessage()));
         }
@@ -401,6 +413,7 @@ public final class ServeOptions {
         putFile(properties, "lynse.tls.certificate", tlsCertificate);
         putFile(properties, "lynse.tls.private-key", tlsPrivateKey);
         putFile(properties, "lynse.tls.authority", tlsAuthority);
+        if (tlsRequireNodeCertificates) properties.put("lynse.tls.require-node-certificates", true);
         properties.put("lynse.http.request-timeout", Math.round(requestTimeoutSecs * 1000) + "ms");
         properties.put("lynse.http.json-limit", jsonLimitMb + "MB");
         properties.put("lynse.http.payload-limit", payloadLimitMb + "MB");

@@ -22,6 +22,8 @@ enum ConfigKey {
     TLS_CERTIFICATE("tls_certificate", Use.FLAG),
     TLS_PRIVATE_KEY("tls_private_key", Use.FLAG),
     TLS_AUTHORITY("tls_authority", Use.FLAG),
+    TLS_REQUIRE_NODE_CERTIFICATES(
+            "tls_require_node_certificates", Use.FLAG, ValueSyntax.oneOf("true", "false")),
     NODE_ID("cluster.node_id", Use.NODE, ValueSyntax::name),
     ROLES("cluster.roles", Use.NODE, ValueSyntax::roles),
     SEEDS("cluster.seeds", Use.NODE, ValueSyntax::seeds),
