@@ -61,6 +61,7 @@ class ChartIT {
                     "LYNSE_API_KEY",
                     "LYNSE_SERVER_WORKERS",
                     "LYNSE_ACCEPTED_API_KEYS",
+                    "LYNSE_API_KEYS_FILE",
                     "LYNSE_ACCEPTED_SHARD_API_KEYS",
                     "LYNSE_DISABLE_INTERNAL_RPC",
                     "LYNSE_CLUSTER_CONFIG",

@@ -106,6 +106,13 @@ public final class ServeOptions {
     private List<String> acceptedApiKeys = List.of();
 
     @Option(
+            names = "--api-keys-file",
+            paramLabel = "FILE",
+            description = "named keys with the roles read, write and admin; reloaded on change")
+    @Env("LYNSE_API_KEYS_FILE")
+    private @Nullable Path apiKeysFile;
+
+    @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
             description = "PEM certificate of this process; if set, HTTP and gRPC accept only TLS")
@@ -309,6 +316,10 @@ public final class ServeOptions {
         return acceptedApiKeys;
     }
 
+    public boolean hasApiKeysFile() {
+        return apiKeysFile != null && !apiKeysFile.toString().isEmpty();
+    }
+
     public boolean internalRpc() {
         return !disableInternalRpc;
     }
@@ -409,6 +420,7 @@ public final class ServeOptions {
         if (!acceptedApiKeys.isEmpty()) {
             properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);
         }
+        if (hasApiKeysFile()) putFile(properties, "lynse.http.api-keys-file", apiKeysFile);
         if (tlsCertificate != null) properties.put("server.ssl.bundle", Tls.BUNDLE);
         putFile(properties, "lynse.tls.certificate", tlsCertificate);
         putFile(properties, "lynse.tls.private-key", tlsPrivateKey);

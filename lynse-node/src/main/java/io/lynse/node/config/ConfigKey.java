@@ -17,6 +17,7 @@ enum ConfigKey {
     LOG_FORMAT("log_format", Use.FLAG, ValueSyntax.oneOf("auto", "json", "text")),
     API_KEY("api_key", Use.FLAG),
     ACCEPTED_API_KEYS("accepted_api_keys", Use.FLAG),
+    API_KEYS_FILE("api_keys_file", Use.FLAG),
     SHARD_API_KEY("shard_api_key", Use.FLAG),
     ACCEPTED_SHARD_API_KEYS("accepted_shard_api_keys", Use.FLAG),
     TLS_CERTIFICATE("tls_certificate", Use.FLAG),
