@@ -7,19 +7,12 @@ import io.lynse.error.LynseException;
 import io.lynse.model.Condition;
 import io.lynse.model.Deadline;
 
-import org.antlr.v4.runtime.ANTLRErrorListener;
-import org.antlr.v4.runtime.BaseErrorListener;
 import org.antlr.v4.runtime.CharStreams;
 import org.antlr.v4.runtime.CommonTokenStream;
-import org.antlr.v4.runtime.Lexer;
 import org.antlr.v4.runtime.ParserRuleContext;
-import org.antlr.v4.runtime.RecognitionException;
-import org.antlr.v4.runtime.Recognizer;
-import org.antlr.v4.runtime.Token;
 import org.antlr.v4.runtime.tree.ErrorNode;
 import org.antlr.v4.runtime.tree.ParseTreeListener;
 import org.antlr.v4.runtime.tree.TerminalNode;
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -54,12 +47,13 @@ public final class Filter {
      * @throws LynseException InvalidArgument with the position of the error
      */
     public static Filter of(Condition condition) {
+        var errors = new FilterSyntaxErrors();
         var lexer = new WhereLexer(CharStreams.fromString(condition.text()));
         lexer.removeErrorListeners();
-        lexer.addErrorListener(THROWING_LISTENER);
+        lexer.addErrorListener(errors);
         var parser = new WhereParser(new CommonTokenStream(lexer));
         parser.removeErrorListeners();
-        parser.addErrorListener(THROWING_LISTENER);
+        parser.addErrorListener(errors);
         parser.addParseListener(new DepthLimit());
         var builder = new ExpressionBuilder();
         Expression root = builder.visit(parser.filter());
@@ -136,26 +130,6 @@ public final class Filter {
                                 + ": "
                                 + shortened));
     }
-
-    private static final ANTLRErrorListener THROWING_LISTENER =
-            new BaseErrorListener() {
-                @Override
-                public void syntaxError(
-                        Recognizer<?, ?> recognizer,
-                        @Nullable Object symbol,
-                        int line,
-                        int column,
-                        String reason,
-                        @Nullable RecognitionException cause) {
-                    throw invalidFilter(
-                            symbol instanceof Token token
-                                    ? token.getStartIndex()
-                                    : recognizer instanceof Lexer lexer
-                                            ? lexer._tokenStartCharIndex
-                                            : column,
-                            reason);
-                }
-            };
 
     /** Rejects deep nesting, which would overflow the stack during parsing or evaluation. */
     private static final class DepthLimit implements ParseTreeListener {
