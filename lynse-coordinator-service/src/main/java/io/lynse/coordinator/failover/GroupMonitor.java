@@ -259,6 +259,8 @@ final class GroupMonitor {
                                             context.authority().owners()),
                                     interval);
         } catch (RuntimeException unexpected) {
+            // A shutdown interrupts running probes and closes their transports.
+            if (threads.isShutdown()) return;
             log.atError()
                     .addKeyValue("node", member.uri())
                     .setCause(unexpected)

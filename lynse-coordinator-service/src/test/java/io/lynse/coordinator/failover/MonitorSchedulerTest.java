@@ -3,6 +3,11 @@ package io.lynse.coordinator.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import io.lynse.coordinator.health.ClusterHealth;
 import io.lynse.coordinator.health.NodeBreaker;
 import io.lynse.coordinator.health.NodeProbe;
@@ -21,12 +26,18 @@ import io.lynse.model.HybridClock;
 import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Uses a group of one node. */
 class MonitorSchedulerTest {
@@ -94,6 +105,44 @@ class MonitorSchedulerTest {
             assertThat(health.node(NODE))
                     .hasValueSatisfying(node -> assertThat(node.isHealthy()).isFalse());
         }
+    }
+
+    @Test
+    void probeThatAShutdownInterruptsLogsNoError() throws InterruptedException {
+        var blocking = new AtomicBoolean();
+        var blockedProbe = new AtomicReference<@Nullable Thread>();
+        NodeProbe probe =
+                (_, _, _) -> {
+                    if (!blocking.get()) return new ProbeResult.Unresponsive("timed out");
+                    blockedProbe.set(Thread.currentThread());
+                    try {
+                        new CountDownLatch(1).await();
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                    throw new IllegalStateException("the transport is closed");
+                };
+        var interval = Duration.ofMillis(20);
+        var logger = (Logger) LoggerFactory.getLogger(GroupMonitor.class);
+        var appender = new ListAppender<ILoggingEvent>();
+        appender.start();
+        logger.addAppender(appender);
+        try (var shards = ShardClients.overChannels(FakeShard::channel)) {
+            try (var scheduler =
+                    new MonitorScheduler(
+                            context(probe, shards, interval.multipliedBy(3)),
+                            NodeBreaker.registry(3),
+                            _ -> fail(),
+                            new GroupMonitorCore.Settings(interval, true))) {
+                scheduler.start();
+                blocking.set(true);
+                await().atMost(LONG).until(() -> blockedProbe.get() != null);
+            }
+            assertThat(Objects.requireNonNull(blockedProbe.get()).join(LONG)).isTrue();
+        } finally {
+            logger.detachAppender(appender);
+        }
+        assertThat(appender.list).noneMatch(event -> event.getLevel().equals(Level.ERROR));
     }
 
     private MonitorContext context(NodeProbe probe, ShardClients shards, Duration detectionTime) {
