@@ -33,8 +33,11 @@ final class CoordinatorLiveness {
 
     private record HeartbeatCounters(long announcements, LeaseEpoch leaseEpoch, long renewals) {}
 
+    /**
+     * @param concurrent whether the process has sent a heartbeat since this coordinator registered
+     */
     private record Tracked(
-            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAtNanos) {}
+            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAtNanos, boolean concurrent) {}
 
     private final long leaseNanos;
     private final LeaseImage.Holder self;
@@ -66,12 +69,9 @@ final class CoordinatorLiveness {
                                     countersOf(coordinator, image.lease(), before);
                             next.put(
                                     process,
-                                    new Tracked(
-                                            coordinator,
-                                            counters,
-                                            before != null && before.counters.equals(counters)
-                                                    ? before.lastHeartbeatAtNanos
-                                                    : now));
+                                    before != null && before.counters.equals(counters)
+                                        ? new Tracked(coordinator, counters, before.lastHeartbeatAtNanos, before.concurrent)
+                                        : new Tracked(coordinator, counters, now, isRegistered()));
                         });
         tracked = next;
     }
@@ -117,6 +117,14 @@ final class CoordinatorLiveness {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns whether a process has sent a heartbeat since this coordinator registered. Until then,
+     * it may be a dead process whose registration has not expired.
+     */
+    boolean isConcurrent(CoordinatorImage other) {
+        return tracked.get(other.process()) instanceof Tracked entry && entry.concurrent;
     }
 
     /** Returns whether this coordinator is registered, which it must be to become the leader. */

@@ -310,7 +310,8 @@ public final class LeaseElector implements Leadership, AutoCloseable {
                     .log("no coordinator holds the lease");
         }
         lastLeader = leader;
-        CoordinatorImage duplicate = liveness.olderDuplicate(now).orElse(null);
+        // A node that lost its disk cannot identify its dead predecessor, which has the same id.
+        CoordinatorImage duplicate = liveness.olderDuplicate(now).filter(liveness::isConcurrent).orElse(null);
         if (duplicate != null && !duplicateLogged) {
             log.atError()
                     .addKeyValue("coordinator", self)

@@ -3,6 +3,11 @@ package io.lynse.coordinator.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import io.lynse.coordinator.metadata.InMemoryAuthority;
 import io.lynse.coordinator.status.CoordinatorRole;
 import io.lynse.error.LynseError;
@@ -22,6 +27,7 @@ import io.lynse.model.cluster.Epoch;
 import io.lynse.model.cluster.ShardGroupId;
 
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -195,6 +201,40 @@ class LeaseElectorTest {
         }
         assertThat(duplicate.heldLease()).contains(FIRST.next());
         assertThat(duplicate.status().olderDuplicate()).isNull();
+    }
+
+    @Test
+    void deadProcessWithTheSameIdIsNotLoggedAsAnError() {
+        LeaseElector wiped = newController("c1", "wiped");
+        pollUntilIdle(c1);
+        assertThat(errorsDuringOneLease(wiped)).isEmpty();
+        assertThat(wiped.heldLease()).isPresent();
+    }
+
+    @Test
+    void runningProcessWithTheSameIdIsLoggedOnce() {
+        LeaseElector duplicate = newController("c1", "again");
+        pollUntilIdle(c1);
+        assertThat(errorsDuringOneLease(c1, duplicate)).singleElement().asString().contains("--coordinator-id");
+    }
+
+    private List<String> errorsDuringOneLease(LeaseElector... running) {
+        var logger = (Logger) LoggerFactory.getLogger(LeaseElector.class);
+        var appender = new ListAppender<ILoggingEvent>();
+        appender.start();
+        logger.addAppender(appender);
+        try {
+            for (int tenth = 0; tenth < 55; tenth++) {
+                pollUntilIdle(running);
+                advanceSeconds(0.1);
+            }
+        } finally {
+            logger.detachAppender(appender);
+        }
+        return appender.list.stream()
+                .filter(event -> event.getLevel().equals(Level.ERROR))
+                .map(ILoggingEvent::getMessage)
+                .toList();
     }
 
     @Test

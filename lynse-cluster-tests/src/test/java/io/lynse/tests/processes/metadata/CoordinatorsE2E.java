@@ -215,7 +215,8 @@ class CoordinatorsE2E {
                                                 "another process with coordinator id c1",
                                                 first.uri(),
                                                 "--coordinator-id"));
-        assertThat(twin.output()).contains("another process with this --coordinator-id is running");
+        // The error is logged after the next heartbeat of the first process.
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(twin.output()).contains("another process with this --coordinator-id is running"));
         second.kill();
         awaitLeadership(first);
         assertThat(isLeader(twin)).isFalse();
