@@ -104,11 +104,11 @@ public sealed interface LynseError {
         }
     }
 
-    /** The feature is documented but not implemented yet. */
+    /** The server does not support the feature. */
     record Unsupported(String feature) implements LynseError {
         @Override
         public String message() {
-            return "not supported yet: " + feature;
+            return "not supported: " + feature;
         }
     }
 

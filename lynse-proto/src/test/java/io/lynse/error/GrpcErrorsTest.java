@@ -96,7 +96,7 @@ class GrpcErrorsTest {
         assertThat(new LynseError.NotFound("collection", "c").message())
                 .isEqualTo("Collection not found: c");
         assertThat(new LynseError.Unsupported("where filters").message())
-                .isEqualTo("not supported yet: where filters");
+                .isEqualTo("not supported: where filters");
         assertThat(new LynseException(new LynseError.Conflict("x"))).hasMessage("x").hasNoCause();
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 /** Sends the exchanges of a recording to a server in order, and reports unexpected responses. */
 final class Replay {
 
-    private static final String UNSUPPORTED_PREFIX = "not supported yet: ";
+    private static final String UNSUPPORTED_PREFIX = "not supported: ";
 
     private final Api api;
 

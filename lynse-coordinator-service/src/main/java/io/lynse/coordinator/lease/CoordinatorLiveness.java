@@ -37,7 +37,10 @@ final class CoordinatorLiveness {
      * @param concurrent whether the process has sent a heartbeat since this coordinator registered
      */
     private record Tracked(
-            CoordinatorImage coordinator, HeartbeatCounters counters, long lastHeartbeatAtNanos, boolean concurrent) {}
+            CoordinatorImage coordinator,
+            HeartbeatCounters counters,
+            long lastHeartbeatAtNanos,
+            boolean concurrent) {}
 
     private final long leaseNanos;
     private final LeaseImage.Holder self;
@@ -70,8 +73,13 @@ final class CoordinatorLiveness {
                             next.put(
                                     process,
                                     before != null && before.counters.equals(counters)
-                                        ? new Tracked(coordinator, counters, before.lastHeartbeatAtNanos, before.concurrent)
-                                        : new Tracked(coordinator, counters, now, isRegistered()));
+                                            ? new Tracked(
+                                                    coordinator,
+                                                    counters,
+                                                    before.lastHeartbeatAtNanos,
+                                                    before.concurrent)
+                                            : new Tracked(
+                                                    coordinator, counters, now, isRegistered()));
                         });
         tracked = next;
     }

@@ -311,7 +311,8 @@ public final class LeaseElector implements Leadership, AutoCloseable {
         }
         lastLeader = leader;
         // A node that lost its disk cannot identify its dead predecessor, which has the same id.
-        CoordinatorImage duplicate = liveness.olderDuplicate(now).filter(liveness::isConcurrent).orElse(null);
+        CoordinatorImage duplicate =
+                liveness.olderDuplicate(now).filter(liveness::isConcurrent).orElse(null);
         if (duplicate != null && !duplicateLogged) {
             log.atError()
                     .addKeyValue("coordinator", self)

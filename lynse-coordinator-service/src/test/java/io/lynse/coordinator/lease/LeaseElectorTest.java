@@ -215,7 +215,10 @@ class LeaseElectorTest {
     void runningProcessWithTheSameIdIsLoggedOnce() {
         LeaseElector duplicate = newController("c1", "again");
         pollUntilIdle(c1);
-        assertThat(errorsDuringOneLease(c1, duplicate)).singleElement().asString().contains("--coordinator-id");
+        assertThat(errorsDuringOneLease(c1, duplicate))
+                .singleElement()
+                .asString()
+                .contains("--coordinator-id");
     }
 
     private List<String> errorsDuringOneLease(LeaseElector... running) {

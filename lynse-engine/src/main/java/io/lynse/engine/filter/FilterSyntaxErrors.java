@@ -35,7 +35,10 @@ final class FilterSyntaxErrors extends BaseErrorListener {
             String expected = isLookahead ? "" : describe(parser.getExpectedTokens());
             throw Filter.invalidFilter(
                     token.getStartIndex(),
-                    "unexpected " + quote(token) + (expected.isEmpty() ? "" : "; expected ") + expected);
+                    "unexpected "
+                            + quote(token)
+                            + (expected.isEmpty() ? "" : "; expected ")
+                            + expected);
         }
         var lexer = (Lexer) recognizer;
         int start = lexer._tokenStartCharIndex;

@@ -155,11 +155,17 @@ class FilterTest {
                     arguments("n = 1; DROP TABLE x", "at character 6: "),
                     arguments("n = 1\n kind = 2", "at character 8: "),
                     arguments("'unterminated", "at character 1: "),
-                    arguments("n >", "4: unexpected end of the filter; expected a field name or a value"),
-                    arguments("n = 1 kind", "7: unexpected 'kind'; expected an operator or the end of the filter"),
+                    arguments(
+                            "n >",
+                            "4: unexpected end of the filter; expected a field name or a value"),
+                    arguments(
+                            "n = 1 kind",
+                            "7: unexpected 'kind'; expected an operator or the end of the filter"),
                     arguments("n = AND", "5: unexpected 'AND'; expected a field name or a value"),
                     arguments("(n = 1", "7: unexpected end of the filter; expected ')'"),
-                    arguments("n LIKE \"a\"", "8: unexpected \"a\"; expected a string in single quotes"),
+                    arguments(
+                            "n LIKE \"a\"",
+                            "8: unexpected \"a\"; expected a string in single quotes"),
                     arguments("n IN (1, kind)", "10: unexpected 'kind'; expected a constant"),
                     arguments("n NOT 5", "7: unexpected '5'"),
                     arguments("n = 'a", "5: the string has no closing quote"),

@@ -216,7 +216,13 @@ class CoordinatorsE2E {
                                                 first.uri(),
                                                 "--coordinator-id"));
         // The error is logged after the next heartbeat of the first process.
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(twin.output()).contains("another process with this --coordinator-id is running"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () ->
+                                assertThat(twin.output())
+                                        .contains(
+                                                "another process with this --coordinator-id is"
+                                                        + " running"));
         second.kill();
         awaitLeadership(first);
         assertThat(isLeader(twin)).isFalse();
