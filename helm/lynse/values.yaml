@@ -54,6 +54,20 @@ auth:
   clientKeyEntry: client-key
   # Name of the Secret entry that contains the shard key.
   shardKeyEntry: shard-key
+  keysFile:
+    # Name of an existing Secret with a file of named keys and their roles. Coordinators and equal nodes reload the file
+    # when the Secret changes. Requires a client key, and a shard key in the `shards` layout. See
+    # docs/operations/keys.md.
+    existingSecret: ""
+    # Name of the Secret entry that contains the file.
+    entry: keys.txt
+
+tls:
+  # Name of an existing Secret with `tls.crt`, `tls.key` and `ca.crt`. If set, all ports use TLS. TLS cannot be enabled
+  # or disabled after installation. docs/operations/kubernetes.md lists the names that the certificate needs.
+  existingSecret: ""
+  # Enables mutual TLS between the pods. The certificate must also allow client authentication.
+  requireNodeCertificates: false
 
 s3:
   # S3 bucket for uploads, backups and sealed log blocks. If empty, S3 is not used. See docs/operations/s3.md.

@@ -10,6 +10,7 @@ shard:
   image:
     tag: check
   heap: 512m
+  javaOptions: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
   terminationGracePeriodSeconds: 330 # Startup takes minutes when eight JVMs share two cores.
   resources:
     requests:
@@ -22,6 +23,7 @@ shard:
 coordinator:
   image:
     tag: check
+  javaOptions: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
   resources:
     requests:
       cpu: 50m

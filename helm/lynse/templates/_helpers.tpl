@@ -61,6 +61,53 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "lynse.hasClientKey" -}}{{ if or .Values.auth.existingSecret .Values.auth.clientKey }}yes{{ end }}{{- end -}}
 {{- define "lynse.hasShardKey" -}}{{ if or .Values.auth.existingSecret .Values.auth.shardKey }}yes{{ end }}{{- end -}}
 
+{{- /* Names of the optional Secrets. With --reuse-values, an older release has neither `tls` nor `auth.keysFile`. */ -}}
+{{- define "lynse.tlsSecret" -}}{{ (.Values.tls).existingSecret | default "" }}{{- end -}}
+{{- define "lynse.keysFileSecret" -}}{{ (.Values.auth.keysFile).existingSecret | default "" }}{{- end -}}
+
+{{- define "lynse.scheme" -}}{{ if include "lynse.tlsSecret" . }}https{{ else }}http{{ end }}{{- end -}}
+
+{{- /* Full DNS name of the Service that clients use. */ -}}
+{{- define "lynse.serviceHost" -}}
+{{ include "lynse.fullname" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- /*
+Volumes and mounts for the certificate and the keys file. Arguments: root, servesClients.
+The mounts must not use subPath, because the kubelet does not update such a mount when its Secret changes.
+*/ -}}
+{{- define "lynse.secretVolumes" -}}
+{{- with include "lynse.tlsSecret" .root }}
+- name: tls
+  secret:
+    secretName: {{ quote . }}
+    items:
+      - {key: tls.crt, path: tls.crt}
+      - {key: tls.key, path: tls.key}
+      - {key: ca.crt, path: ca.crt}
+{{- end }}
+{{- if and .servesClients (include "lynse.keysFileSecret" .root) }}
+- name: keys
+  secret:
+    secretName: {{ include "lynse.keysFileSecret" .root | quote }}
+    items:
+      - {key: {{ .root.Values.auth.keysFile.entry | default "keys.txt" | quote }}, path: keys.txt}
+{{- end }}
+{{- end -}}
+
+{{- define "lynse.secretMounts" -}}
+{{- if include "lynse.tlsSecret" .root }}
+- name: tls
+  mountPath: /etc/lynse-tls
+  readOnly: true
+{{- end }}
+{{- if and .servesClients (include "lynse.keysFileSecret" .root) }}
+- name: keys
+  mountPath: /etc/lynse-keys
+  readOnly: true
+{{- end }}
+{{- end -}}
+
 {{- /* Derives the gRPC port from the HTTP port. This must match the rule that the services use. */ -}}
 {{- define "lynse.grpcPort" -}}
 {{- $port := int .Values.shard.port -}}
@@ -95,7 +142,7 @@ So an existing StatefulSet keeps its name, which identifies its volumes and its 
 {{- $full := include "lynse.fullname" .root -}}
 {{- $ordinalSuffix := regexFind "-[0-9]+$" .node -}}
 {{- $set := include "lynse.statefulSetName" (dict "root" .root "group" (trimSuffix $ordinalSuffix .node)) -}}
-http://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}:{{ .root.Values.shard.port }}
+{{ include "lynse.scheme" .root }}://{{ $set }}{{ $ordinalSuffix }}.{{ $full }}-shards.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}:{{ .root.Values.shard.port }}
 {{- end -}}
 
 {{- /*
@@ -157,6 +204,23 @@ number.
 - name: JDK_JAVA_OPTIONS
   value: {{ printf "%s -XX:MaxDirectMemorySize=%s %s" $heap .service.directMemory .service.javaOptions | trim | quote }}
 {{- include "lynse.s3" .root }}
+{{- include "lynse.tls" .root }}
+{{- end -}}
+
+{{- /* Environment variables for TLS. */ -}}
+{{- define "lynse.tls" -}}
+{{- if include "lynse.tlsSecret" . }}
+- name: LYNSE_TLS_CERTIFICATE
+  value: /etc/lynse-tls/tls.crt
+- name: LYNSE_TLS_PRIVATE_KEY
+  value: /etc/lynse-tls/tls.key
+- name: LYNSE_TLS_AUTHORITY
+  value: /etc/lynse-tls/ca.crt
+{{- if .Values.tls.requireNodeCertificates }}
+- name: LYNSE_TLS_REQUIRE_NODE_CERTIFICATES
+  value: "true"
+{{- end }}
+{{- end }}
 {{- end -}}
 
 {{- /* Environment variables for S3. With --reuse-values, an older release has no `s3` value. */ -}}
@@ -231,6 +295,10 @@ number.
       name: {{ include "lynse.secret" . }}
       key: accepted-shard-keys
       optional: true
+{{- end }}
+{{- if include "lynse.keysFileSecret" . }}
+- name: LYNSE_API_KEYS_FILE
+  value: /etc/lynse-keys/keys.txt
 {{- end }}
 {{- end -}}
 
@@ -319,21 +387,22 @@ topologySpreadConstraints:
 
 {{- /*
 Each probe checks only the local process, so a failing peer never causes a restart.
-Argument: the startup limit in seconds.
+Arguments: root, service.
 */ -}}
 {{- define "lynse.probes" -}}
+{{- $scheme := ternary "" ", scheme: HTTPS" (empty (include "lynse.tlsSecret" .root)) -}}
 startupProbe:
-  httpGet: {path: /healthz, port: http}
+  httpGet: {path: /healthz, port: http{{ $scheme }}}
   periodSeconds: 5
   timeoutSeconds: 5
-  failureThreshold: {{ max 1 (div (int .) 5) }}
+  failureThreshold: {{ max 1 (div (int .service.startupSeconds) 5) }}
 livenessProbe:
-  httpGet: {path: /healthz, port: http}
+  httpGet: {path: /healthz, port: http{{ $scheme }}}
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
 readinessProbe:
-  httpGet: {path: /readyz, port: http}
+  httpGet: {path: /readyz, port: http{{ $scheme }}}
   periodSeconds: 5
   timeoutSeconds: 5
   failureThreshold: 2
@@ -346,6 +415,7 @@ In the script, `ask PATH [JSON]` sends a request and prints the response.
 {{- define "lynse.clientPod" -}}
 {{- $image := .root.Values.coordinator.image -}}
 {{- if include "lynse.hasEqualNodes" .root }}{{ $image = .root.Values.node.image }}{{ end -}}
+{{- $tlsSecret := include "lynse.tlsSecret" .root -}}
 restartPolicy: Never
 {{- with .root.Values.imagePullSecrets }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
@@ -353,14 +423,25 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 serviceAccountName: {{ include "lynse.serviceAccount" .root }}
 automountServiceAccountToken: false
 securityContext: {{- toYaml .root.Values.podSecurityContext | nindent 2 }}
+{{- with $tlsSecret }}
+volumes:
+  - name: tls
+    secret:
+      secretName: {{ quote . }}
+      items:
+        - {key: ca.crt, path: ca.crt}
+{{- end }}
 containers:
   - name: {{ .name }}
     image: {{ include "lynse.image" (dict "root" .root "image" $image) }}
     imagePullPolicy: {{ $image.pullPolicy }}
     securityContext: {{- toYaml .root.Values.containerSecurityContext | nindent 6 }}
+    {{- with include "lynse.secretMounts" (dict "root" .root) }}
+    volumeMounts: {{- trim . | nindent 6 }}
+    {{- end }}
     env:
       - name: URL
-        value: http://{{ include "lynse.fullname" .root }}:{{ .root.Values.service.port }}
+        value: {{ include "lynse.scheme" .root }}://{{ include (ternary "lynse.fullname" "lynse.serviceHost" (empty $tlsSecret)) .root }}:{{ .root.Values.service.port }}
       {{- if include "lynse.hasClientKey" .root }}
       - name: KEY
         valueFrom:
@@ -372,9 +453,13 @@ containers:
       - sh
       - -euc
       - |
+        {{- if $tlsSecret }}
+        # The wget of BusyBox has no such option, and cannot verify certificates.
+        case $(wget --help 2>&1) in *--ca-certificate*) authority=--ca-certificate=/etc/lynse-tls/ca.crt ;; esac
+        {{- end }}
         ask() {
           echo "$*" >&2
-          wget -qO- --header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
+          wget -qO- {{ if $tlsSecret }}${authority:-} {{ end }}--header "Authorization: Bearer ${KEY:-}" --header "Content-Type: application/json" ${2:+--post-data "$2"} "$URL$1"
         }
         {{- .script | nindent 8 }}
 {{- end -}}

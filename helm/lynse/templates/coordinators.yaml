@@ -38,11 +38,17 @@ spec:
           image: {{ include "lynse.image" (dict "root" . "image" .Values.coordinator.image) }}
           imagePullPolicy: {{ .Values.coordinator.image.pullPolicy }}
           securityContext: {{- toYaml .Values.containerSecurityContext | nindent 12 }}
-          # An IPv6 address needs brackets in a URI, and the address family is known only in the pod.
+          # An IPv6 address needs brackets in a URI, and the address family is known only in the pod. With TLS, the URI
+          # has the pod's DNS name, because a certificate cannot list IP addresses that are assigned later.
           command: [sh, -c]
           args:
             - |
+              {{- if include "lynse.tlsSecret" . }}
+              label=$(echo "$POD_IP" | tr .: --)
+              export LYNSE_COORDINATOR_URI="https://$label.{{ .Release.Namespace }}.pod.{{ .Values.clusterDomain }}:$LYNSE_PORT"
+              {{- else }}
               case $POD_IP in *:*) export LYNSE_COORDINATOR_URI="http://[$POD_IP]:$LYNSE_PORT" ;; esac
+              {{- end }}
               exec java @jvm.options -jar app.jar
           env:
             - name: LYNSE_ROLE
@@ -61,8 +67,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            {{- if not (include "lynse.tlsSecret" .) }}
             - name: LYNSE_COORDINATOR_URI
               value: http://$(POD_IP):{{ .Values.coordinator.port }}
+            {{- end }}
             - name: LYNSE_COORDINATOR_ID
               valueFrom:
                 fieldRef:
@@ -73,7 +81,7 @@ spec:
             - name: http
               containerPort: {{ .Values.coordinator.port }}
               protocol: TCP
-          {{- include "lynse.probes" .Values.coordinator.startupSeconds | nindent 10 }}
+          {{- include "lynse.probes" (dict "root" . "service" .Values.coordinator) | nindent 10 }}
           lifecycle:
             preStop:
               exec:
@@ -87,7 +95,9 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- with include "lynse.secretMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
+        {{- with include "lynse.secretVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: cluster
           configMap:
             name: {{ $full }}-cluster

@@ -14,7 +14,7 @@ members() { # members PREFIX: prints the pods of one StatefulSet that are cluste
 }
 settle() { # settle GROUP URI...
   group=$1 first=$2
-  prefix=${first%%-0.*} # http://STATEFULSET
+  prefix=${first%%-0.*} # SCHEME://STATEFULSET
   shift
   if [ -z "$(members "$prefix")" ]; then
     # Add all members in one request. A group with fewer than min_active_members is rejected.

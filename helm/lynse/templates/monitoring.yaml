@@ -28,6 +28,16 @@ spec:
       path: /metrics
       interval: {{ $.Values.monitoring.serviceMonitor.interval }}
       scrapeTimeout: {{ $.Values.monitoring.serviceMonitor.scrapeTimeout }}
+      {{- with include "lynse.tlsSecret" $ }}
+      scheme: https
+      tlsConfig:
+        # Prometheus connects to pod IP addresses. All pods have one certificate, which includes this name.
+        serverName: {{ include "lynse.serviceHost" $ }}
+        ca:
+          secret:
+            name: {{ quote . }}
+            key: ca.crt
+      {{- end }}
       {{- $isShard := eq $component "shard" }}
       {{- if include (ternary "lynse.hasShardKey" "lynse.hasClientKey" $isShard) $ }}
       authorization:

@@ -79,7 +79,7 @@ spec:
             - name: grpc
               containerPort: {{ $node.grpcPort }}
               protocol: TCP
-          {{- include "lynse.probes" $node.startupSeconds | nindent 10 }}
+          {{- include "lynse.probes" (dict "root" . "service" $node) | nindent 10 }}
           # A restarted pod is ready before its replicas have caught up. If the next pod stopped then, its groups would
           # have too few in-sync members to accept writes. So the hook waits while the cluster is degraded.
           lifecycle:
@@ -92,7 +92,7 @@ spec:
                     deadline=$(($(date +%s) + {{ max 0 (sub $node.terminationGracePeriodSeconds 45) }}))
                     sleep {{ $node.preStopSeconds }}
                     while [ "$(date +%s)" -lt "$deadline" ] &&
-                      timeout 5 wget -qO- "http://127.0.0.1:$LYNSE_PORT/health" | grep -q '"degraded":true'; do
+                      timeout 5 wget -qO- "{{ include "lynse.scheme" . }}://127.0.0.1:$LYNSE_PORT/health"{{ if include "lynse.tlsSecret" . }} --no-check-certificate{{ end }} | grep -q '"degraded":true'; do
                       sleep 1
                     done
           resources: {{- toYaml $node.resources | nindent 12 }}
@@ -101,7 +101,9 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- with include "lynse.secretMounts" (dict "root" . "servesClients" true) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
+        {{- with include "lynse.secretVolumes" (dict "root" . "servesClients" true) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}
         {{- if not $node.persistence.enabled }}

@@ -11,6 +11,10 @@ metadata:
     {{- include "lynse.labels" . | nindent 4 }}
     {{- include "lynse.nodeLabels" . | nindent 4 }}
     lynse.io/headless: "true"
+  {{- if include "lynse.tlsSecret" . }}
+  annotations:
+    lynse.io/tls: "true"
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -20,6 +24,9 @@ spec:
       port: {{ .Values.node.port }}
       targetPort: http
       protocol: TCP
+      {{- if include "lynse.tlsSecret" . }}
+      appProtocol: https
+      {{- end }}
     - name: grpc
       port: {{ .Values.node.grpcPort }}
       targetPort: grpc
@@ -35,6 +42,10 @@ metadata:
   labels:
     {{- include "lynse.labels" . | nindent 4 }}
     {{- include "lynse.shardLabels" . | nindent 4 }}
+  {{- if include "lynse.tlsSecret" . }}
+  annotations:
+    lynse.io/tls: "true"
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -44,6 +55,9 @@ spec:
       port: {{ .Values.shard.port }}
       targetPort: http
       protocol: TCP
+      {{- if include "lynse.tlsSecret" . }}
+      appProtocol: https
+      {{- end }}
     - name: grpc
       port: {{ include "lynse.grpcPort" . }}
       targetPort: grpc
@@ -69,3 +83,6 @@ spec:
       port: {{ .Values.service.port }}
       targetPort: http
       protocol: TCP
+      {{- if include "lynse.tlsSecret" . }}
+      appProtocol: https
+      {{- end }}

@@ -69,14 +69,16 @@ spec:
             - name: grpc
               containerPort: {{ include "lynse.grpcPort" $ }}
               protocol: TCP
-          {{- include "lynse.probes" $.Values.shard.startupSeconds | nindent 10 }}
+          {{- include "lynse.probes" (dict "root" $ "service" $.Values.shard) | nindent 10 }}
           resources: {{- toYaml $.Values.shard.resources | nindent 12 }}
           volumeMounts:
             - name: data
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- with include "lynse.secretMounts" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 12 }}{{ end }}
       volumes:
+        {{- with include "lynse.secretVolumes" (dict "root" $ "servesClients" false) }}{{ trim . | nindent 8 }}{{ end }}
         - name: tmp
           emptyDir: {}
         {{- if not $.Values.shard.persistence.enabled }}

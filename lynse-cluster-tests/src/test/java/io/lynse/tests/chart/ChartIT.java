@@ -2,6 +2,7 @@ package io.lynse.tests.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -38,6 +39,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -96,7 +99,7 @@ class ChartIT {
 
     /** {@link EqualNodesChartIT} has the corresponding tests for the other layout. */
     static Stream<Path> shardLayoutValues() {
-        return values().filter(values -> !values.equals(EqualNodesChartIT.VALUES));
+        return values().filter(values -> !values.toString().endsWith("equal-nodes.yaml"));
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -387,6 +390,25 @@ class ChartIT {
                         ProductSettings.ofFlags().stream()
                                 .filter(name -> !SET_BY_CHART.contains(name))
                                 .toList());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "layout=shards, lynse-coordinator-service lynse-shard-service",
+        "layout=equal-nodes, lynse-node",
+        "shard.image.repository=registry.example/shard, lynse-coordinator-service",
+        "'layout=equal-nodes,node.image.repository=registry.example/node', ''"
+    })
+    void theNotesNameTheImagesToBuild(String values, String services) throws IOException {
+        Helm helm = Helm.installed().getLast();
+        assumeTrue(helm.toString().equals("helm4"), "Helm 3 needs a cluster to print the notes");
+        assertThat(
+                        Pattern.compile("--build-arg SERVICE=(\\S+)")
+                                .matcher(helm.notes(values))
+                                .results()
+                                .map(match -> match.group(1))
+                                .collect(Collectors.joining(" ")))
+                .isEqualTo(services);
     }
 
     @Test

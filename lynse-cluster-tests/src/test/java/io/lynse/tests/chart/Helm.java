@@ -106,6 +106,22 @@ record Helm(Path program) {
         return Manifests.parse(rendered.text());
     }
 
+    /** Returns the notes that {@code helm install --set VALUES} prints. */
+    String notes(String values) throws IOException {
+        Result result =
+                run(
+                        command(
+                                Stream.of(
+                                        "install",
+                                        "release",
+                                        CHART.toString(),
+                                        "--dry-run=client",
+                                        "--set",
+                                        values)));
+        if (!result.ok()) throw new AssertionError(result.text());
+        return result.text().substring(result.text().lastIndexOf("NOTES:"));
+    }
+
     private List<String> command(Stream<String> arguments) {
         return Stream.concat(Stream.of(program.toString()), arguments).toList();
     }

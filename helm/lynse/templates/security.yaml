@@ -1,0 +1,20 @@
+{{- /* Rejects TLS and key values that cannot work. This template renders no object. */ -}}
+{{- $hasTls := not (empty (include "lynse.tlsSecret" .)) }}
+{{- if and (.Values.tls).requireNodeCertificates (not $hasTls) }}
+{{- fail "tls.requireNodeCertificates needs a certificate. Set tls.existingSecret." }}
+{{- end }}
+{{- if include "lynse.keysFileSecret" . }}
+{{- if not (include "lynse.hasClientKey" .) }}
+{{- fail "auth.keysFile needs a client key, because the pods never send keys from the file. Set auth.clientKey or auth.existingSecret." }}
+{{- else if not (or (include "lynse.hasShardKey" .) (include "lynse.hasEqualNodes" .)) }}
+{{- fail "auth.keysFile needs a shard key, because open shard nodes would bypass the roles. Set auth.shardKey or auth.existingSecret." }}
+{{- end }}
+{{- end }}
+{{- /* A cluster keeps the addresses with which it was formed, including their scheme. */}}
+{{- $service := printf "%s-%s" (include "lynse.fullname" .) (ternary "shards" "nodes" (empty (include "lynse.hasEqualNodes" .))) }}
+{{- with lookup "v1" "Service" .Release.Namespace $service }}
+{{- $hadTls := hasKey (dig "metadata" "annotations" (dict) .) "lynse.io/tls" }}
+{{- if ne $hadTls $hasTls }}
+{{- fail (printf "tls.existingSecret: the cluster was installed %s TLS, and that cannot change. Keep the installed value, or install a separate release." (ternary "with" "without" $hadTls)) }}
+{{- end }}
+{{- end }}

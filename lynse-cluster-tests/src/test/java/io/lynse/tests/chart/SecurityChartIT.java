@@ -1,0 +1,198 @@
+package io.lynse.tests.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Checks the chart's {@code tls} and {@code auth.keysFile} values in both layouts. */
+class SecurityChartIT {
+
+    private static final Path DEFAULTS = Helm.CHART.resolve("ci/defaults.yaml");
+    private static final String SERVICE_HOST = "release-lynse.space.svc.cluster.local";
+
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "equal-nodes"})
+    void everyServiceReadsItsCertificateFromTheSecret(String layout) throws IOException {
+        Manifests chart = secured(layout);
+        assertThat(chart.workloads()).isNotEmpty();
+        for (JsonNode workload : chart.workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            assertThat(sourceOf(pod, "LYNSE_TLS_CERTIFICATE")).isEqualTo("certificate/tls.crt");
+            assertThat(sourceOf(pod, "LYNSE_TLS_PRIVATE_KEY")).isEqualTo("certificate/tls.key");
+            assertThat(sourceOf(pod, "LYNSE_TLS_AUTHORITY")).isEqualTo("certificate/ca.crt");
+            assertThat(ChartIT.variables(pod.at("/containers/0")))
+                    .containsEntry("LYNSE_TLS_REQUIRE_NODE_CERTIFICATES", "true");
+            assertThat(pod.findValuesAsText("scheme")).containsExactly("HTTPS", "HTTPS", "HTTPS");
+            assertThat(pod.findValues("subPath")).as("subPath prevents updates").isEmpty();
+        }
+        for (JsonNode manifest : chart.all()) {
+            StrictKubernetes.check(manifest);
+            assertThat(manifest.toString()).doesNotContain("http://");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "equal-nodes"})
+    void onlyPodsThatServeClientsGetTheKeysFile(String layout) throws IOException {
+        for (JsonNode workload : secured(layout).workloads()) {
+            JsonNode pod = workload.at("/spec/template/spec");
+            if (pod.at("/containers/0/name").asText().equals("shard")) {
+                assertThat(pod.toString()).doesNotContain("named-keys", "LYNSE_API_KEYS_FILE");
+            } else {
+                assertThat(sourceOf(pod, "LYNSE_API_KEYS_FILE")).isEqualTo("named-keys/roles");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "equal-nodes"})
+    void hooksAndPrometheusVerifyTheServiceName(String layout) throws IOException {
+        Manifests chart = secured(layout);
+        assertThat(chart.ofKind("Pod").toList())
+                .isNotEmpty()
+                .allSatisfy(
+                        pod -> {
+                            assertThat(ChartIT.variables(pod.at("/spec/containers/0")))
+                                    .containsEntry("URL", "https://" + SERVICE_HOST + ":7637");
+                            assertThat(pod.at("/spec/volumes").findValuesAsText("key"))
+                                    .containsExactly("ca.crt");
+                        });
+        List<JsonNode> monitors = chart.ofKind("ServiceMonitor").toList();
+        assertThat(monitors).isNotEmpty();
+        for (JsonNode monitor : monitors) {
+            JsonNode endpoint = monitor.at("/spec/endpoints/0");
+            assertThat(endpoint.at("/scheme").asText()).isEqualTo("https");
+            assertThat(endpoint.at("/tlsConfig/serverName").asText()).isEqualTo(SERVICE_HOST);
+            assertThat(endpoint.at("/tlsConfig/ca/secret/name").asText()).isEqualTo("certificate");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--ca-certificate=FILE, true", "BusyBox, false"})
+    void theTestPodPassesTheAuthorityIfWgetSupportsIt(String help, boolean passed)
+            throws Exception {
+        JsonNode pod = secured("shards").named("Pod", "release-lynse-test-search");
+        String wget =
+                """
+                if [ "$1" = --help ]; then echo "$HELP"; else echo "$*" '"ids":["b"]'; fi
+                """;
+        List<String> printed =
+                ContainerScript.run(
+                        pod.at("/spec/containers/0"),
+                        Map.of("HELP", help, "URL", "https://service"),
+                        Map.of("wget", wget),
+                        directory);
+        assertThat(printed.getLast().contains("--ca-certificate=/etc/lynse-tls/ca.crt"))
+                .isEqualTo(passed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.1.2.3, 10-1-2-3", "fd00::7, fd00--7"})
+    void aCoordinatorAdvertisesItsPodDnsName(String ip, String label) throws Exception {
+        JsonNode deployment = secured("shards").named("Deployment", "release-lynse-coordinator");
+        assertThat(
+                        ContainerScript.run(
+                                deployment.at("/spec/template/spec/containers/0"),
+                                Map.of("POD_IP", ip, "LYNSE_PORT", "7637"),
+                                Map.of("java", "echo \"$LYNSE_COORDINATOR_URI\""),
+                                directory))
+                .containsExactly("https://" + label + ".space.pod.cluster.local:7637");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tls.requireNodeCertificates=true, Set tls.existingSecret",
+        "auth.keysFile.existingSecret=keys, Set auth.clientKey",
+        "'auth.keysFile.existingSecret=keys,auth.clientKey=key', Set auth.shardKey"
+    })
+    void incompleteValuesAreRejected(String values, String advice) throws IOException {
+        Helm.Result result = helm().template(DEFAULTS, "--set", values);
+        assertThat(result.ok()).isFalse();
+        assertThat(result.text()).contains(advice);
+    }
+
+    @ParameterizedTest(name = "annotations {0}, Secret {1}")
+    @CsvSource({
+        "'', certificate, false",
+        "'\"lynse.io/tls\": \"true\"', '', false",
+        "'\"lynse.io/tls\": \"true\"', renamed, true"
+    })
+    void anUpgradeCannotEnableOrDisableTls(String annotations, String secret, boolean accepted)
+            throws IOException {
+        Path values =
+                Files.writeString(
+                        directory.resolve("values.yaml"),
+                        "tls: {existingSecret: '%s'}".formatted(secret));
+        String service =
+                """
+                {"apiVersion": "v1", "kind": "Service", "metadata": {"annotations": {%s}}}
+                """
+                        .formatted(annotations);
+        try (var apiServer =
+                new MockApiServer(
+                        "/api/v1/namespaces/space/services/release-lynse-shards",
+                        service,
+                        directory)) {
+            Helm.Result result = helm().template(values, apiServer.helmArguments());
+            assertThat(result.ok()).as(result.text()).isEqualTo(accepted);
+            if (!accepted) assertThat(result.text()).contains("TLS, and that cannot change");
+        }
+    }
+
+    /** With {@code --reuse-values}, values that the installed chart did not have get no default. */
+    @Test
+    void bothValuesMayBeAbsent() throws IOException {
+        assertThat(helm().render(DEFAULTS, "--set", "tls=null,auth.keysFile=null"))
+                .isEqualTo(helm().render(DEFAULTS));
+    }
+
+    /** Returns SECRET/ENTRY for the file that an environment variable names. */
+    private static String sourceOf(JsonNode pod, String variable) {
+        Path file = Path.of(ChartIT.variables(pod.at("/containers/0")).getOrDefault(variable, ""));
+        JsonNode mount = find(pod.at("/containers/0/volumeMounts"), "mountPath", file.getParent());
+        JsonNode secret =
+                find(pod.at("/volumes"), "name", mount.at("/name").asText()).at("/secret");
+        JsonNode item = find(secret.at("/items"), "path", file.getFileName());
+        return secret.at("/secretName").asText() + "/" + item.at("/key").asText();
+    }
+
+    private static JsonNode find(JsonNode array, String field, @Nullable Object value) {
+        return array.valueStream()
+                .filter(element -> element.path(field).asText().equals(String.valueOf(value)))
+                .findFirst()
+                .orElseThrow(
+                        () -> new AssertionError("no " + field + " " + value + " in " + array));
+    }
+
+    private static Manifests secured(String layout) throws IOException {
+        return helm().render(
+                        DEFAULTS,
+                        "--set",
+                        "layout=" + layout + ",monitoring.serviceMonitor.enabled=true",
+                        "--set",
+                        "tls.existingSecret=certificate,tls.requireNodeCertificates=true",
+                        "--set",
+                        "auth.existingSecret=keys,auth.keysFile.existingSecret=named-keys",
+                        "--set",
+                        "auth.keysFile.entry=roles");
+    }
+
+    private static Helm helm() {
+        return Helm.installed().getLast();
+    }
+}
