@@ -3,10 +3,12 @@ package io.lynse.cli;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
 import io.lynse.cli.client.TerminalText;
+import io.lynse.cli.client.TrustOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -61,6 +63,8 @@ final class BackupCommand implements Runnable {
             description = "the server's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
+    @Mixin private final TrustOptions trust = new TrustOptions();
+
     @Option(
             names = {"-h", "--help"},
             scope = ScopeType.INHERIT,
@@ -112,7 +116,9 @@ final class BackupCommand implements Runnable {
 
     /** Starts a job, prints its progress to standard error, and then prints its report. */
     private int runJob(String command, Map<String, ?> body) {
-        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+        try (var client =
+                new LynseClient(
+                        url, apiKey, CALL_TIMEOUT, trust.context(spec.commandLine(), url))) {
             JsonNode job = client.call("/cluster/backup/" + command, body);
             String shown = "";
             while (job.path("state").asString().equals("running")) {

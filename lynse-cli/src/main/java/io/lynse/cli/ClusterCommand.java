@@ -4,11 +4,13 @@ import io.lynse.cli.adopt.Adoption;
 import io.lynse.cli.adopt.AdoptionPrinter;
 import io.lynse.cli.client.HttpStatusException;
 import io.lynse.cli.client.LynseClient;
+import io.lynse.cli.client.TrustOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -58,6 +60,8 @@ final class ClusterCommand implements Runnable {
             defaultValue = "${env:LYNSE_API_KEY}",
             description = "the coordinator's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
+
+    @Mixin private final TrustOptions trust = new TrustOptions();
 
     @Option(
             names = {"-h", "--help"},
@@ -249,7 +253,7 @@ final class ClusterCommand implements Runnable {
                                             + " discard its data")
                     boolean acceptDataLoss)
             throws InterruptedException {
-        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
             new RestoreMonitor(client, group, RESTORE_POLL_INTERVAL, spec.commandLine().getOut())
                     .run(acceptDataLoss);
             return 0;
@@ -271,7 +275,7 @@ final class ClusterCommand implements Runnable {
                             description = "end the drain, so that the node receives replicas again")
                     boolean cancel)
             throws InterruptedException {
-        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
             if (cancel) {
                 postNodeCommand(client, "drain", Map.of("node", node, "cancel", true));
                 print("drain of " + node + " cancelled");
@@ -298,7 +302,7 @@ final class ClusterCommand implements Runnable {
     int forget(
             @Parameters(paramLabel = "NODE", description = "the node's cluster.node_id")
                     String node) {
-        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
             postNodeCommand(client, "forget", Map.of("node", node));
             print(node + " removed from the cluster");
             return 0;
@@ -330,15 +334,19 @@ final class ClusterCommand implements Runnable {
                     line.getSubcommands().get("adopt"),
                     "URI must have the form http://HOST:PORT or https://HOST:PORT");
         }
-        try (var from = new LynseClient(source, sourceKey, ADOPTION_CALL_TIMEOUT);
-                var to = new LynseClient(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
+        try (var from = connect(source, sourceKey, ADOPTION_CALL_TIMEOUT);
+                var to = connect(url, apiKey, ADOPTION_CALL_TIMEOUT)) {
             new Adoption(from, to, new AdoptionPrinter(line.getOut(), line.getErr())).run();
             return 0;
         }
     }
 
+    private LynseClient connect(URI server, @Nullable String key, Duration timeout) {
+        return new LynseClient(server, key, timeout, trust.context(spec.commandLine(), server));
+    }
+
     private int post(String command, Map<String, Object> body) {
-        try (var client = new LynseClient(url, apiKey, CALL_TIMEOUT)) {
+        try (var client = connect(url, apiKey, CALL_TIMEOUT)) {
             print(client.runOperatorCommand(command, body));
             return 0;
         }

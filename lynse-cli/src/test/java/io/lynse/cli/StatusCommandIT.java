@@ -26,10 +26,13 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManagerFactory;
@@ -134,17 +137,56 @@ class StatusCommandIT {
     }
 
     @Test
-    void untrustedCertificateNamesTheTrustStore(@TempDir Path directory) throws Exception {
+    void privateCertificateRequiresTheAuthorityOption(@TempDir Path directory) throws Exception {
         var https =
                 HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         https.setHttpsConfigurator(new HttpsConfigurator(selfSigned(directory.resolve("key.p12"))));
+        var requests = new AtomicInteger();
+        https.createContext(
+                "/",
+                exchange -> {
+                    requests.incrementAndGet();
+                    exchange.sendResponseHeaders(401, -1);
+                    exchange.close();
+                });
+        byte[] certificate =
+                KeyStore.getInstance(
+                                directory.resolve("key.p12").toFile(), "changeit".toCharArray())
+                        .getCertificate("mykey")
+                        .getEncoded();
+        Path authority = directory.resolve("authority.pem");
         https.start();
         try {
-            assertThat(runAt("https://127.0.0.1:" + https.getAddress().getPort())).isEqualTo(1);
+            String url = "https://127.0.0.1:" + https.getAddress().getPort();
+            assertThat(runAt(url)).isEqualTo(1);
+            assertThat(err.toString())
+                    .contains("certificate verification failed", "--tls-authority");
+            assertThat(runAt(url, "--tls-authority", authority.toString())).isEqualTo(2);
+            assertThat(err.toString()).contains(authority + " cannot be read");
+            Files.writeString(authority, "text");
+            assertThat(runAt(url, "--tls-authority", authority.toString())).isEqualTo(2);
+            assertThat(requests).hasValue(0);
+
+            Files.writeString(
+                    authority,
+                    "-----BEGIN CERTIFICATE-----\n"
+                            + Base64.getMimeEncoder().encodeToString(certificate)
+                            + "\n-----END CERTIFICATE-----\n");
+            for (String command : List.of("status", "query *", "cluster forget a", "backup list")) {
+                requests.set(0);
+                var arguments = new ArrayList<>(List.of(command.split(" ")));
+                arguments.addAll(List.of("--url", url, "--tls-authority", authority.toString()));
+                assertThat(
+                                LynseMain.commandLine()
+                                        .setErr(new PrintWriter(err, true))
+                                        .execute(arguments.toArray(String[]::new)))
+                        .as(command)
+                        .isNotZero();
+                assertThat(requests).as(command).hasPositiveValue();
+            }
         } finally {
             https.stop(0);
         }
-        assertThat(err.toString()).contains("certificate verification failed", "trust store");
     }
 
     @ParameterizedTest
@@ -157,6 +199,7 @@ class StatusCommandIT {
     private static SSLContext selfSigned(Path file) throws Exception {
         var command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
         command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=test"));
+        command.addAll(List.of("-ext", "san=ip:127.0.0.1"));
         command.addAll(List.of("-storepass", "changeit", "-keystore", file.toString()));
         assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
         char[] password = "changeit".toCharArray();

@@ -3,6 +3,7 @@ package io.lynse.cli.client;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -30,6 +31,8 @@ public final class ConnectionOptions {
             description = "the server's API key, if required (LYNSE_API_KEY)")
     private @Nullable String apiKey;
 
+    @Mixin private final TrustOptions trust = new TrustOptions();
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -39,12 +42,14 @@ public final class ConnectionOptions {
 
     /** Validates the options and returns a client for the log routes. */
     public LogsClient connect(CommandLine command) {
-        return new LogsClient(uri(command), key(command));
+        URI uri = uri(command);
+        return new LogsClient(uri, key(command), trust.context(command, uri));
     }
 
     /** Validates the options and returns a client for the vector and cluster routes. */
     public LynseClient connect(CommandLine command, Duration callTimeout) {
-        return new LynseClient(uri(command), key(command), callTimeout);
+        URI uri = uri(command);
+        return new LynseClient(uri, key(command), callTimeout, trust.context(command, uri));
     }
 
     private @Nullable String key(CommandLine command) {

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
+import javax.net.ssl.SSLContext;
+
 /** A client for the log routes under {@code /api/v1}. Calls throw {@link LogRequestException}. */
 public final class LogsClient implements AutoCloseable {
 
@@ -41,11 +43,7 @@ public final class LogsClient implements AutoCloseable {
 
     private final URI base;
     private final @Nullable String apiKey;
-    private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_TIMEOUT)
-                    .build();
+    private final HttpClient http;
 
     /**
      * Creates a client.
@@ -53,8 +51,22 @@ public final class LogsClient implements AutoCloseable {
      * @param apiKey sent as a bearer token, or null for no authentication
      */
     public LogsClient(URI base, @Nullable String apiKey) {
+        this(base, apiKey, null);
+    }
+
+    /**
+     * Creates a client that verifies the server with {@code tls}, or with the JVM's default if
+     * null.
+     */
+    public LogsClient(URI base, @Nullable String apiKey, @Nullable SSLContext tls) {
         this.base = base;
         this.apiKey = apiKey;
+        HttpClient.Builder builder =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(CONNECT_TIMEOUT);
+        if (tls != null) builder.sslContext(tls);
+        this.http = builder.build();
     }
 
     /**

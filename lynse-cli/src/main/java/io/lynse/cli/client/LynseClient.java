@@ -27,6 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import javax.net.ssl.SSLContext;
+
 /**
  * A client for the public HTTP API of a coordinator or a node. It is thread-safe: each concurrent
  * call uses its own keep-alive connection.
@@ -53,16 +55,26 @@ public final class LynseClient implements AutoCloseable {
      * @param timeout the timeout of one call, including the time to connect
      */
     public LynseClient(URI base, @Nullable String apiKey, Duration timeout) {
+        this(base, apiKey, timeout, null);
+    }
+
+    /**
+     * Creates a client that verifies the server with {@code tls}, or with the JVM's default if
+     * null.
+     */
+    public LynseClient(
+            URI base, @Nullable String apiKey, Duration timeout, @Nullable SSLContext tls) {
         this.base = base;
         this.apiKey = apiKey;
         this.timeout = timeout;
         // The services use HTTP/1.1, so an HTTP/2 upgrade attempt would only add overhead.
-        this.http =
+        HttpClient.Builder builder =
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .connectTimeout(timeout)
-                        .executor(Executors.newVirtualThreadPerTaskExecutor())
-                        .build();
+                        .executor(Executors.newVirtualThreadPerTaskExecutor());
+        if (tls != null) builder.sslContext(tls);
+        this.http = builder.build();
     }
 
     /**

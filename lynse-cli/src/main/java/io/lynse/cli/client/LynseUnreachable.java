@@ -36,7 +36,7 @@ public final class LynseUnreachable extends RuntimeException {
     private String advice() {
         if (isCertificateFailure()) {
             return "TLS certificate verification failed. Check the certificate's host names and"
-                    + " expiry. For a private CA, set a trust store as in docs/operations/tls.md.";
+                    + " expiry. For a private CA, set --tls-authority.";
         }
         if (isCausedBy(SSLException.class)) {
             return "The TLS connection failed. If the server does not use TLS, use http:// in"

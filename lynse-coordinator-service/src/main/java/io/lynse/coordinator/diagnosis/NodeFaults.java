@@ -5,6 +5,7 @@ import io.lynse.coordinator.diagnosis.ClusterObservation.SeenHost;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenMember;
 import io.lynse.coordinator.diagnosis.ClusterObservation.SeenOwner;
 import io.lynse.coordinator.shardclient.CallErrors;
+import io.lynse.coordinator.shardclient.TlsFailure;
 import io.lynse.coordinator.status.NodeState;
 import io.lynse.coordinator.status.ProblemCode;
 import io.lynse.http.health.HealthProblem;
@@ -69,6 +70,8 @@ final class NodeFaults {
     }
 
     private static Fault faultOf(String failure, NodeState otherwise) {
+        if (TlsFailure.isCertificateFailure(failure))
+            return new Fault(NodeState.WRONG_CERTIFICATE, failure);
         return new Fault(
                 failure.contains(CallErrors.KEY_REJECTED) ? NodeState.WRONG_KEY : otherwise,
                 failure);

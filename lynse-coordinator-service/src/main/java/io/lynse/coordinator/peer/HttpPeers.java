@@ -2,6 +2,7 @@ package io.lynse.coordinator.peer;
 
 import io.lynse.coordinator.failover.CoordinatorPeers;
 import io.lynse.coordinator.lease.LeaseStatus;
+import io.lynse.http.tls.CertificateRejection;
 import io.lynse.http.tls.Tls;
 
 import org.slf4j.Logger;
@@ -100,6 +101,20 @@ public final class HttpPeers implements CoordinatorPeers, AutoCloseable {
                                         .addKeyValue("coordinator", uri)
                                         .addKeyValue("reason", failure.toString())
                                         .log("failed to send a message to a coordinator");
+                            } else if (response.headers()
+                                    .firstValue(CertificateRejection.HEADER)
+                                    .isPresent()) {
+                                log.atWarn()
+                                        .addKeyValue("coordinator", uri)
+                                        .addKeyValue(
+                                                "reason",
+                                                response.headers()
+                                                        .firstValue(CertificateRejection.HEADER)
+                                                        .orElseThrow())
+                                        .log(
+                                                "a coordinator rejected this coordinator's TLS"
+                                                    + " certificate; check --tls-certificate and"
+                                                    + " --tls-authority");
                             } else if (response.statusCode() / 100 != 2) {
                                 log.atWarn()
                                         .addKeyValue("coordinator", uri)

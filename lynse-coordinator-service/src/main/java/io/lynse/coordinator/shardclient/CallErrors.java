@@ -60,7 +60,7 @@ public final class CallErrors {
             return new LynseError.PayloadTooLarge(
                     oversized.getAsLong(), ShardClients.INBOUND_BYTES_MAX);
         }
-        String tlsFailure = TlsFailure.reason(status.getCause());
+        String tlsFailure = TlsFailure.reasonOfCall(status);
         if (tlsFailure != null) return unavailable(node + ": " + tlsFailure);
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->

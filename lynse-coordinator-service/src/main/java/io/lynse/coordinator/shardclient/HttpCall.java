@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.lynse.http.tls.CertificateRejection;
 import io.lynse.wire.GrpcWeb;
 import io.lynse.wire.GrpcWeb.Frame;
 
@@ -28,6 +29,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -137,7 +139,7 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
                         .firstValue("content-type")
                         .filter(GrpcWeb.CONTENT_TYPE::equals)
                         .isPresent()) {
-                    end(statusOfHttpError(response.statusCode()), new Metadata());
+                    end(statusOfHttpError(response), new Metadata());
                     return;
                 }
                 StatusException ended = deliverMessages(in).parseStatus();
@@ -177,7 +179,10 @@ final class HttpCall<Q, A> extends ClientCall<Q, A> {
      * Maps a response that is not gRPC-Web, which comes from a proxy or from a node without this
      * transport.
      */
-    private static Status statusOfHttpError(int status) {
+    private static Status statusOfHttpError(HttpResponse<?> response) {
+        Optional<String> rejection = response.headers().firstValue(CertificateRejection.HEADER);
+        if (rejection.isPresent()) return CertificateRejection.status(rejection.get());
+        int status = response.statusCode();
         return switch (status) {
             case 401, 403 -> Status.UNAUTHENTICATED;
             case 404 ->

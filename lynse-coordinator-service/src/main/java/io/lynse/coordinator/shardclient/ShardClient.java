@@ -556,6 +556,10 @@ public final class ShardClient {
                     NodeReport.of(transports.stub(transport, deadline).probe(request)));
         } catch (StatusException | StatusRuntimeException failed) {
             Status status = Status.fromThrowable(failed);
+            String tlsFailure = TlsFailure.reasonOfCall(status);
+            if (tlsFailure != null) {
+                return new ProbeOutcome.Rejected(NodeState.WRONG_CERTIFICATE, tlsFailure);
+            }
             return switch (status.getCode()) {
                 case UNAUTHENTICATED, PERMISSION_DENIED ->
                         new ProbeOutcome.Rejected(
@@ -567,11 +571,8 @@ public final class ShardClient {
                                 NodeState.WRONG_VERSION,
                                 "the node uses an incompatible protocol version");
                 default ->
-                        TlsFailure.reason(status.getCause()) instanceof String tlsFailure
-                                ? new ProbeOutcome.Rejected(NodeState.WRONG_CERTIFICATE, tlsFailure)
-                                : new ProbeOutcome.NoResponse(
-                                        CallErrors.reason(status),
-                                        transports.contact(transport, status));
+                        new ProbeOutcome.NoResponse(
+                                CallErrors.reason(status), transports.contact(transport, status));
             };
         } catch (IllegalArgumentException malformed) {
             return new ProbeOutcome.Rejected(

@@ -94,7 +94,7 @@ public final class ShardClients implements AutoCloseable {
                                             CONNECT_MILLIS_MAX)
                                     .maxInboundMessageSize(INBOUND_BYTES_MAX);
                     if (apiKey != null) builder.intercept(bearerTokenInterceptor(apiKey));
-                    return builder.build();
+                    return tls.reconnectOnRenewal(builder.build());
                 },
                 HttpChannel.Resources.create(apiKey, tls));
     }

@@ -1,5 +1,7 @@
 package io.lynse.coordinator.shardclient;
 
+import io.grpc.Status;
+import io.lynse.http.tls.CertificateRejection;
 import io.netty.handler.ssl.NotSslRecordException;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,25 @@ public final class TlsFailure {
      */
     private static final String HANDSHAKE_ALERT = "Received fatal alert: handshake_failure";
 
+    private static final String VERIFICATION_FAILED = "TLS certificate verification failed";
+    private static final String REJECTED = "the node rejects this coordinator's TLS certificate";
+
     private TlsFailure() {}
+
+    /** Returns whether a message of this class about a rejected certificate is part of the text. */
+    public static boolean isCertificateFailure(String text) {
+        return text.contains(VERIFICATION_FAILED) || text.contains(REJECTED);
+    }
+
+    /** Like {@link #reason(Throwable)}, and also recognizes a rejection by the node. */
+    static @Nullable String reasonOfCall(Status status) {
+        String cause = CertificateRejection.causeOf(status);
+        if (cause == null) return reason(status.getCause());
+        return REJECTED
+                + " ("
+                + cause
+                + "): check the coordinator's --tls-certificate and the node's --tls-authority";
+    }
 
     /**
      * Returns a message for operators, or null if the failure is not a TLS configuration problem.
@@ -31,7 +51,8 @@ public final class TlsFailure {
     public static @Nullable String reason(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
-                return "TLS certificate verification failed ("
+                return VERIFICATION_FAILED
+                        + " ("
                         + cause.getMessage()
                         + "): check --tls-authority, and the certificate's host names and validity"
                         + " dates";

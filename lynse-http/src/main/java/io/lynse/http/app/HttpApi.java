@@ -22,8 +22,7 @@ import io.lynse.http.shipper.ClusterIdentity;
 import io.lynse.http.shipper.ShipperRoutes;
 import io.lynse.http.snapshot.SnapshotRoutes;
 import io.lynse.http.snapshot.SnapshotSettings;
-import io.lynse.http.tls.Tls;
-import io.lynse.http.tls.TlsSettings;
+import io.lynse.http.tls.TlsBeans;
 import io.lynse.http.tomcat.TomcatCustomizer;
 import io.lynse.http.vector.VectorRoutes;
 import io.lynse.objectstore.restore.GuardedObjectStore;
@@ -36,7 +35,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.ssl.SslBundleRegistrar;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -65,8 +63,7 @@ import java.util.function.Supplier;
     HttpApiSettings.class,
     LogApiSettings.class,
     RestoreSettings.class,
-    StoreSettings.class,
-    TlsSettings.class
+    StoreSettings.class
 })
 @Import({
     Routes.class,
@@ -78,6 +75,7 @@ import java.util.function.Supplier;
     ShipperRoutes.class,
     LogRoutes.class,
     SnapshotRoutes.class,
+    TlsBeans.class,
     ServiceController.class
 })
 public class HttpApi {
@@ -212,16 +210,6 @@ public class HttpApi {
                 settings.uploadInterval(),
                 settings.gracePeriod(),
                 settings.cacheSize().toBytes());
-    }
-
-    @Bean
-    Tls tls(TlsSettings files) {
-        return Tls.of(files);
-    }
-
-    @Bean
-    SslBundleRegistrar certificate(Tls tls) {
-        return tls::register;
     }
 
     @Bean

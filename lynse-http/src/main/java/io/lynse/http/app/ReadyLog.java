@@ -36,7 +36,7 @@ final class ReadyLog implements ApplicationListener<ApplicationReadyEvent> {
                                     ? "[" + address + "]"
                                     : address;
                 };
-        String scheme = environment.containsProperty("server.ssl.bundle") ? "https" : "http";
+        String scheme = environment.containsProperty("lynse.tls.certificate") ? "https" : "http";
         return "%s://%s:%s/console/"
                 .formatted(scheme, host, environment.getProperty("local.server.port"));
     }

@@ -421,7 +421,6 @@ public final class ServeOptions {
             properties.put("lynse.http.accepted-api-keys", acceptedApiKeys);
         }
         if (hasApiKeysFile()) putFile(properties, "lynse.http.api-keys-file", apiKeysFile);
-        if (tlsCertificate != null) properties.put("server.ssl.bundle", Tls.BUNDLE);
         putFile(properties, "lynse.tls.certificate", tlsCertificate);
         putFile(properties, "lynse.tls.private-key", tlsPrivateKey);
         putFile(properties, "lynse.tls.authority", tlsAuthority);

@@ -1,15 +1,18 @@
 package io.lynse.http.shipper;
 
+import io.lynse.http.tls.Tls;
+
 import jakarta.servlet.ServletRequest;
 
 import org.apache.catalina.connector.Connector;
 import org.apache.tomcat.util.threads.VirtualThreadExecutor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
-import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
-/** Opens the optional second port, which serves only OTLP/HTTP, without TLS. */
+/**
+ * Opens the optional second port, which serves only OTLP/HTTP. It uses TLS if the HTTP port does.
+ */
 final class OtlpListener implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
     private static final int PORT_MAX = 65_535;
 
@@ -20,8 +23,9 @@ final class OtlpListener implements WebServerFactoryCustomizer<TomcatServletWebS
      *
      * @param address {@code host:port}, {@code :port} for all interfaces, or null for no listener
      */
-    OtlpListener(@Nullable String address) {
+    OtlpListener(@Nullable String address, Tls tls) {
         connector = address == null ? null : connector(address);
+        if (connector != null) tls.secure(connector);
     }
 
     private static Connector connector(String address) {
@@ -46,13 +50,7 @@ final class OtlpListener implements WebServerFactoryCustomizer<TomcatServletWebS
 
     @Override
     public void customize(TomcatServletWebServerFactory factory) {
-        if (connector == null) return;
-        if (Ssl.isEnabled(factory.getSsl())) {
-            throw new IllegalArgumentException(
-                    "the OTLP listener does not support TLS; remove its address, and send OTLP to"
-                            + " /v1/logs on the HTTPS port");
-        }
-        factory.addAdditionalConnectors(connector);
+        if (connector != null) factory.addAdditionalConnectors(connector);
     }
 
     /** Returns whether the request arrived on this listener. */

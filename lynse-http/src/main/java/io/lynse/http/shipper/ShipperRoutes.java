@@ -2,6 +2,7 @@ package io.lynse.http.shipper;
 
 import io.lynse.http.ingest.IngestService;
 import io.lynse.http.logs.LogApiSettings;
+import io.lynse.http.tls.Tls;
 
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
 public class ShipperRoutes {
 
     @Bean
-    OtlpListener otlpListener(LogApiSettings settings) {
-        return new OtlpListener(settings.otlpListen());
+    OtlpListener otlpListener(LogApiSettings settings, Tls tls) {
+        return new OtlpListener(settings.otlpListen(), tls);
     }
 
     @Bean

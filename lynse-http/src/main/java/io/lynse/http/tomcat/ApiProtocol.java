@@ -38,6 +38,11 @@ public final class ApiProtocol extends Http11NioProtocol {
         this.drainTimeout = drainTimeout;
     }
 
+    /** Asks TLS clients other than browsers for a certificate, without requiring one. */
+    public void requestClientCertificates() {
+        ((ListenerFirstEndpoint) getEndpoint()).requestClientCertificates();
+    }
+
     @Override
     protected Processor createProcessor() {
         return new LongQueryProcessor(

@@ -1,11 +1,17 @@
 package io.lynse.http.tomcat;
 
 import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.openssl.ciphers.Cipher;
+import org.apache.tomcat.util.net.openssl.ciphers.Group;
+import org.apache.tomcat.util.net.openssl.ciphers.SignatureScheme;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLEngine;
 
 /**
  * An endpoint that closes its listening socket before it stops accepting.
@@ -22,6 +28,37 @@ final class ListenerFirstEndpoint extends NioEndpoint {
     private final CountDownLatch acceptorIdle = new CountDownLatch(1);
     private final CountDownLatch acceptorStopped = new CountDownLatch(1);
     private volatile boolean closing;
+    private volatile boolean requestsClientCertificates;
+
+    void requestClientCertificates() {
+        requestsClientCertificates = true;
+    }
+
+    /**
+     * A browser can prompt its user if a server asks for a certificate. Every browser offers HTTP/2
+     * in the handshake and no node does, so only clients that do not offer it are asked.
+     */
+    @Override
+    protected SSLEngine createSSLEngine(
+            String sniHostName,
+            List<Cipher> ciphers,
+            List<String> applicationProtocols,
+            List<String> protocols,
+            List<Group> groups,
+            List<SignatureScheme> signatureSchemes) {
+        SSLEngine engine =
+                super.createSSLEngine(
+                        sniHostName,
+                        ciphers,
+                        applicationProtocols,
+                        protocols,
+                        groups,
+                        signatureSchemes);
+        if (requestsClientCertificates && !applicationProtocols.contains("h2")) {
+            engine.setWantClientAuth(true);
+        }
+        return engine;
+    }
 
     /** Refuses new connections. Every connection that was accepted before is served. */
     void stopListening() throws IOException, InterruptedException {

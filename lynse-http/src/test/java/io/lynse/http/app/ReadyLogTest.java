@@ -23,7 +23,7 @@ class ReadyLogTest {
         var properties = new HashMap<String, Object>();
         properties.put("server.address", address);
         properties.put("local.server.port", 7637);
-        if (tls) properties.put("server.ssl.bundle", "lynse");
+        if (tls) properties.put("lynse.tls.certificate", "node.crt");
         var environment = new StandardEnvironment();
         environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
 

@@ -143,7 +143,9 @@ public final class GrpcServer {
     /** Returns a builder with the transport settings of every node, and without services. */
     static NettyServerBuilder listener(
             InetSocketAddress address, Credentials credentials, Executor calls, Executor control) {
-        return NettyServerBuilder.forAddress(address, credentials.tls().server())
+        return credentials
+                .tls()
+                .server(tls -> NettyServerBuilder.forAddress(address, tls))
                 .executor(calls)
                 .callExecutor(new ControlExecutorSupplier(control))
                 .maxInboundMessageSize(GrpcWeb.MESSAGE_BYTES_MAX)

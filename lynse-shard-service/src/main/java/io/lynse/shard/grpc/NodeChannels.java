@@ -98,7 +98,7 @@ public final class NodeChannels {
                 headers.put(AUTHORIZATION, "Bearer " + apiKey);
                 builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
             }
-            return builder.build();
+            return tls.reconnectOnRenewal(builder.build());
         };
     }
 }

@@ -6,41 +6,52 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/** A self-signed certificate for 127.0.0.1 and its private key, as PEM files. */
+/** A certificate for 127.0.0.1 and its private key, as PEM files. */
 public record Certificate(Path certificate, Path privateKey) {
 
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String ALIAS = "node";
 
-    /** Generates a certificate with the JDK's keytool. */
+    /** Generates a self-signed certificate with the JDK's keytool. */
     public static Certificate generate(Path directory, String name) throws IOException {
+        return generate(directory, name, ALIAS, List.of());
+    }
+
+    /** Generates a CA certificate, which can {@link #sign} others. */
+    public static Certificate authority(Path directory, String name) throws IOException {
+        return generate(directory, name, ALIAS, List.of("-ext", "bc:c"));
+    }
+
+    /**
+     * Generates a certificate that this authority signs, in the same directory. Like many real
+     * ones, it is valid only for server authentication.
+     */
+    public Certificate sign(String name) throws IOException {
+        Path directory = Objects.requireNonNull(certificate.getParent());
+        Files.copy(
+                Path.of(certificate.toString().replaceFirst("crt$", "p12")),
+                directory.resolve(name + ".p12"));
+        return generate(
+                directory, name, "signed", List.of("-signer", ALIAS, "-ext", "eku=serverAuth"));
+    }
+
+    private static Certificate generate(
+            Path directory, String name, String alias, List<String> options) throws IOException {
         Path store = directory.resolve(name + ".p12");
-        Process keytool =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                        .toString(),
-                                "-genkeypair",
-                                "-alias",
-                                ALIAS,
-                                "-keyalg",
-                                "EC",
-                                "-groupname",
-                                "secp256r1",
-                                "-dname",
-                                "CN=" + name,
-                                "-ext",
-                                "san=ip:127.0.0.1",
-                                "-validity",
-                                "2",
-                                "-keystore",
-                                store.toString(),
-                                "-storepass",
-                                new String(PASSWORD))
-                        .redirectErrorStream(true)
-                        .start();
+        var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", alias));
+        command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "2"));
+        command.addAll(List.of("-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1"));
+        command.addAll(List.of("-keystore", store.toString(), "-storepass", new String(PASSWORD)));
+        command.addAll(options);
+        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (!Files.exists(store)) {
             throw new IOException("keytool failed to create a certificate: " + output);
@@ -51,11 +62,11 @@ public record Certificate(Path certificate, Path privateKey) {
                     write(
                             directory.resolve(name + ".crt"),
                             "CERTIFICATE",
-                            keys.getCertificate(ALIAS).getEncoded()),
+                            keys.getCertificate(alias).getEncoded()),
                     write(
                             directory.resolve(name + ".key"),
                             "PRIVATE KEY",
-                            keys.getKey(ALIAS, PASSWORD).getEncoded()));
+                            keys.getKey(alias, PASSWORD).getEncoded()));
         } catch (GeneralSecurityException unreadable) {
             throw new IOException("cannot read the key store that keytool created", unreadable);
         }

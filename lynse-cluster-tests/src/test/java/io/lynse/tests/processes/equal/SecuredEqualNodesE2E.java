@@ -3,6 +3,7 @@ package io.lynse.tests.processes.equal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.http.tls.CertificateRejection;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.testkit.http.Api;
@@ -17,12 +18,13 @@ import tools.jackson.databind.JsonNode;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Runs equal nodes with separate client and node keys, and with TLS on both ports. */
+/** Runs equal nodes with separate client and node keys, and with mutual TLS on both ports. */
 class SecuredEqualNodesE2E {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -33,6 +35,7 @@ class SecuredEqualNodesE2E {
     void nodesServeOnlyTheClientKeyAndAdmitOnlyTheNodeKey() throws IOException {
         try (var cluster = new EqualCluster("equal-secured", 3, 2)) {
             Certificate certificate = Certificate.generate(cluster.directory(), "node");
+            Files.copy(certificate.certificate(), authority(certificate));
             List<Node> seeds = List.of(cluster.node(0), cluster.node(1), cluster.node(2));
             for (Node seed : seeds) secure(cluster, seed, certificate, NODE_KEY).start();
             List<Api> apis = seeds.stream().map(seed -> httpsApi(seed, certificate)).toList();
@@ -65,6 +68,13 @@ class SecuredEqualNodesE2E {
                 }
             }
 
+            assertThat(
+                            apis.getFirst()
+                                    .postJson("/internal/coordinator", "{}")
+                                    .headers()
+                                    .firstValue(CertificateRejection.HEADER))
+                    .isPresent();
+
             Node joining = cluster.addNode();
             String config = Files.readString(cluster.configFile(joining));
             secure(cluster, joining, certificate, CLIENT_KEY).start();
@@ -77,10 +87,56 @@ class SecuredEqualNodesE2E {
             secure(cluster, joining, certificate, NODE_KEY).start();
             awaitHealthy(httpsApi(joining, certificate), 4);
 
+            renew(certificate, Certificate.generate(cluster.directory(), "renewed"), cluster);
+            Api renewed = httpsApi(joining, certificate);
+            awaitHealthy(renewed, 4);
+            renewed.callWithRetry(
+                    "/upsert",
+                    Map.of(
+                            "database_name",
+                            "db0",
+                            "collection_name",
+                            "points",
+                            "ids",
+                            List.of(2),
+                            "vectors",
+                            List.of(List.of(0, 1))));
+
             for (int i = 0; i < 4; i++) {
                 assertThat(cluster.node(i).output()).doesNotContain(CLIENT_KEY, NODE_KEY);
             }
         }
+    }
+
+    /** Adds the other certificate to the authority, and then makes it every node's own. */
+    private static void renew(Certificate files, Certificate next, EqualCluster cluster)
+            throws IOException {
+        Files.writeString(
+                authority(files), Files.readString(next.certificate()), StandardOpenOption.APPEND);
+        awaitReloads(cluster, 1);
+        Files.writeString(files.privateKey(), Files.readString(next.privateKey()));
+        Files.writeString(files.certificate(), Files.readString(next.certificate()));
+        awaitReloads(cluster, 2);
+    }
+
+    private static void awaitReloads(EqualCluster cluster, int count) {
+        for (int i = 0; i < 4; i++) {
+            await().atMost(TIMEOUT)
+                    .until(
+                            cluster.node(i)::output,
+                            output ->
+                                    output.lines()
+                                                    .filter(
+                                                            line ->
+                                                                    line.contains(
+                                                                            "TLS files reloaded"))
+                                                    .count()
+                                            >= count);
+        }
+    }
+
+    private static Path authority(Certificate files) {
+        return files.certificate().resolveSibling("authority.crt");
     }
 
     private static Node secure(
@@ -94,13 +150,14 @@ class SecuredEqualNodesE2E {
                 tls_certificate: "%s"
                 tls_private_key: "%s"
                 tls_authority: "%s"
+                tls_require_node_certificates: true
                 """
                         .formatted(
                                 CLIENT_KEY,
                                 nodeKey,
                                 certificate.certificate(),
                                 certificate.privateKey(),
-                                certificate.certificate()),
+                                authority(certificate)),
                 StandardOpenOption.APPEND);
         return node;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lynse.http.tls.CertificateRejection;
 import io.lynse.http.tls.Tls;
 import io.lynse.http.tls.TlsSettings;
 import io.lynse.testkit.http.Api;
@@ -27,11 +28,12 @@ import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * A group of two and a coordinator that use only TLS. The replica stores the metadata, so a
+ * A group of two and a coordinator that use only mutual TLS. The replica stores the metadata, so a
  * failover is possible while the primary is unreachable.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,7 +60,7 @@ class CertificatesE2E {
                         .group("primary", "replica")
                         .metadataOwners("replica")
                         .https()
-                        .environment(trusted.environment(trusted))
+                        .environment(mutual(trusted))
                         .coordinatorFlags("--health-failures", "8")
                         .build();
         primary = cluster.node("primary");
@@ -117,6 +119,10 @@ class CertificatesE2E {
 
         ApiResponse plain = cluster.api().get("/readyz");
         assertThat(plain.status()).as("%s", plain).isEqualTo(400);
+
+        ApiResponse internal = api.postJson("/internal/coordinator", "{}");
+        assertThat(internal.status()).isEqualTo(401);
+        assertThat(internal.headers().firstValue(CertificateRejection.HEADER)).isPresent();
     }
 
     /**
@@ -128,7 +134,7 @@ class CertificatesE2E {
     void primaryWithUntrustedCertificateIsReportedButNotReplaced() throws IOException {
         cluster.coordinator().pause();
         primary.kill();
-        Node changed = primary.withEnvironment(untrusted.environment(trusted)).start();
+        Node changed = primary.withEnvironment(mutual(untrusted)).start();
         try (changed) {
             Api direct =
                     new Api(httpsUri(changed), "")
@@ -149,6 +155,8 @@ class CertificatesE2E {
                                             .equals("wrong_certificate"));
             assertThat(primaryStatus().get("reason").stringValue())
                     .contains("certificate verification failed", "--tls-authority");
+            assertThat(api.get("/api/v1/cluster/health").text())
+                    .contains("certificate verification failed");
             // Twice the time after which an unresponsive primary would be replaced.
             await().during(Duration.ofSeconds(16))
                     .atMost(TIMEOUT)
@@ -160,6 +168,12 @@ class CertificatesE2E {
                 "/add",
                 RequestBodies.merge(
                         ROWS, Map.of("ids", List.of("b"), "vectors", List.of(List.of(0, 1)))));
+    }
+
+    private Map<String, String> mutual(Certificate own) {
+        var environment = new HashMap<>(own.environment(trusted));
+        environment.put("LYNSE_TLS_REQUIRE_NODE_CERTIFICATES", "true");
+        return environment;
     }
 
     private void awaitActiveReplica() {

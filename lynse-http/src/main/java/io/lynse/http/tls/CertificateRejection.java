@@ -1,0 +1,58 @@
+package io.lynse.http.tls;
+
+import io.grpc.Status;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The error with which a node rejects the certificate of a caller, on both transports. */
+public final class CertificateRejection {
+
+    private static final Logger log = LoggerFactory.getLogger(CertificateRejection.class);
+
+    /** The HTTP response header that has the cause. */
+    public static final String HEADER = "Lynse-Certificate-Rejected";
+
+    /** The start of the gRPC status description, which continues with the cause. */
+    private static final String PREFIX = "a node certificate is required: ";
+
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+    CertificateRejection() {}
+
+    static String message(String cause) {
+        return PREFIX + cause;
+    }
+
+    /** Returns the status of a rejected call. */
+    public static Status status(String cause) {
+        return Status.UNAUTHENTICATED.withDescription(message(cause));
+    }
+
+    /** Returns the cause, or null if the status is not a rejection of the caller's certificate. */
+    public static @Nullable String causeOf(Status status) {
+        String description = status.getDescription();
+        return status.getCode() == Status.Code.UNAUTHENTICATED
+                        && description != null
+                        && description.startsWith(PREFIX)
+                ? description.substring(PREFIX.length())
+                : null;
+    }
+
+    /** Logs a rejection, at most once a minute. */
+    void log(String caller, String cause) {
+        long now = System.nanoTime();
+        long next = nextLogNanos.get();
+        if (now - next < 0 || !nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) return;
+        log.atWarn()
+                .addKeyValue("caller", caller)
+                .addKeyValue("reason", cause)
+                .log("rejected a call without a valid node certificate");
+    }
+}
